@@ -27,6 +27,18 @@ class CallbackFuture<T> extends PoolSafeFuture<T> {
         }
     }
 
+    /** A dependent stage, which may run in the pool of a waiting thread, or wait for a future that does. */
+    private static final class Stage<T> extends CallbackFuture<T> {
+        Stage(Source source) {
+            super(source);
+        }
+
+        @Override
+        protected boolean mayNeedPool() {
+            return true;
+        }
+    }
+
     /** Null if no callback can wait for the completion. */
     private final @Nullable Source source;
 
@@ -40,7 +52,7 @@ class CallbackFuture<T> extends PoolSafeFuture<T> {
 
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
-        return source == null ? super.newIncompleteFuture() : new CallbackFuture<>(source);
+        return source == null ? new CompletableFuture<>() : new Stage<>(source);
     }
 
     @Override
@@ -73,7 +85,7 @@ class CallbackFuture<T> extends PoolSafeFuture<T> {
         }
     }
 
-    private boolean wouldNeverComplete() {
+    boolean wouldNeverComplete() {
         return source != null && !isDone() && !source.completed && source.callbacks.isCurrent();
     }
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The waits of the client and its futures, in the threads of a {@link ForkJoinPool}. */
 @Timeout(60)
@@ -42,7 +43,10 @@ class BlockingInPoolTest {
             grant.complete("granted");
             return grant.thenCompose(_ -> event).thenApply(result -> result).join();
         }),
-        CALL_JOIN(() -> new CallbackFuture<>(CallbackExecutor.DIRECT), CompletableFuture::join);
+        CALL_JOIN(() -> new CallbackFuture<>(CallbackExecutor.DIRECT), CompletableFuture::join),
+        BLOCKING_ON_STAGE_OF_CALL(
+                () -> new CallbackFuture<>(new SerialCallbackExecutor(Runnable::run)),
+                event -> Blocking.get(event.thenApply(result -> result)));
 
         private final Supplier<CompletableFuture<String>> event;
         private final Waiter waiter;
@@ -101,6 +105,24 @@ class BlockingInPoolTest {
             event.complete("done");
 
             assertEquals("done", result.get());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void stageOfACallThatNeedsAFullPoolCompletes(boolean isDirect) throws Exception {
+        CompletableFuture<String> call =
+                new CallbackFuture<>(isDirect ? CallbackExecutor.DIRECT : new SerialCallbackExecutor(pool));
+        call.complete("read");
+        ForkJoinPool full = new ForkJoinPool(
+                1, ForkJoinPool.defaultForkJoinWorkerThreadFactory, null, false, 0, 1, 1, _ -> true, 1, MINUTES);
+        try {
+            CompletableFuture<String> result = CompletableFuture.supplyAsync(
+                    () -> call.thenApplyAsync(_ -> "done", full).join(), full);
+
+            assertEquals("done", result.get());
+        } finally {
+            full.shutdownNow();
         }
     }
 

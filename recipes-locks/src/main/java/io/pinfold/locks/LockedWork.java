@@ -6,7 +6,6 @@ import io.pinfold.client.UserCode;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.internal.Futures;
-import io.pinfold.internal.core.PoolSafeFuture;
 import io.pinfold.internal.lease.CallerContext;
 import io.pinfold.internal.lease.EnclosingLease;
 import io.pinfold.internal.lease.LeaseRunner;
@@ -92,7 +91,9 @@ final class LockedWork {
         ClientRuntime runtime = runtimeOf(lock);
         LeaseRunner runner = new LeaseRunner(runtime).inOtherThreads().interruptOnLoss(true);
         Executor callbacks = runtime == null ? Runnable::run : SerialExecutor.forEach(runtime.callbackExecutor());
-        CompletableFuture<T> result = new PoolSafeFuture<>();
+        // This is no PoolSafeFuture, because the code's stage may need the pool whose threads all wait for such
+        // results.
+        CompletableFuture<T> result = new CompletableFuture<>();
         Admission admission = runner.admission(Operation.LOCKED_WORK);
         CompletableFuture<L> attempt = lock.acquireAsync();
         Callable<CompletionStage<T>> body = CallerContext.capture(runtime, () -> code.call(attempt.join()));

@@ -1,5 +1,6 @@
 package io.pinfold.locks;
 
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -99,6 +100,26 @@ class PoolTasksTest {
 
         assertRefused(inPool(() ->
                 lock.read().callWithLock(_ -> insideJoin(() -> lock.write().callWithLock(Lease::path)))));
+    }
+
+    /** The common pool is full once 256 tasks wait. */
+    @Test
+    void asynchronousWorkThatNeedsAFullPoolCompletes(PinfoldClient client) throws Exception {
+        DistributedLock lock = DistributedLock.at(client, "/catalog");
+        ForkJoinPool full = new ForkJoinPool(
+                1, ForkJoinPool.defaultForkJoinWorkerThreadFactory, null, false, 0, 1, 1, _ -> true, 1, MINUTES);
+        try {
+            CompletableFuture<String> result = CompletableFuture.supplyAsync(
+                    () -> {
+                        CompletableFuture<String> work = CompletableFuture.supplyAsync(() -> "done", full);
+                        return lock.withLockAsync(_ -> work).join();
+                    },
+                    full);
+
+            assertEquals("done", result.get());
+        } finally {
+            full.shutdownNow();
+        }
     }
 
     private <T> T inPool(Callable<T> task) throws Exception {

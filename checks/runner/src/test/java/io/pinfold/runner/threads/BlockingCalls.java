@@ -58,7 +58,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Every blocking call of the client and the recipes. Each entry gets an empty namespace, and needs no other thread of its caller. */
@@ -153,7 +152,6 @@ final class BlockingCalls {
         lock.acquireAsync().get().close();
         lock.acquireAsync().join().close();
         lock.tryAcquireAsync(LONG).thenApply(Optional::orElseThrow).join().close();
-        lock.withLockAsync(_ -> CompletableFuture.completedFuture(true)).join();
         lock.tryWithLock(LONG, _ -> {});
         lock.callWithLock(_ -> true);
         lock.tryCallWithLock(LONG, _ -> true);
