@@ -9,7 +9,7 @@ import io.pinfold.framework.PendingAcquire;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.internal.ClosedClient;
 import io.pinfold.internal.core.InlineBudget;
-import io.pinfold.internal.core.LoopTimers;
+import io.pinfold.internal.core.LoopScheduler;
 import java.time.Duration;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -31,12 +31,13 @@ final class RateLanes {
         ClientRuntime runtime = client.runtime();
         this.client = client;
         this.executor = new SerialExecutor(inline);
-        LoopTimers timers = LoopTimers.of(runtime);
+        LoopScheduler timers =
+                runtime instanceof LoopScheduler loop ? loop : (delay, task) -> runtime.schedule(delay, task)::cancel;
         AsyncClient async = client.async(executor);
         this.context = new RateLane.Context(
                 runtime,
                 executor,
-                (delay, task) -> timers.scheduleOnLoop(delay, () -> executor.execute(task)),
+                (delay, task) -> timers.scheduleOnLoop(delay, () -> executor.execute(task))::run,
                 async,
                 new RateLogFinder(async, runtime, new RateSweeper(client)),
                 new SplittableRandom(runtime.newGuid().hashCode()), // repeatable in a simulation
