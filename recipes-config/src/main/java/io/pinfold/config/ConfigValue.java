@@ -42,6 +42,7 @@ public final class ConfigValue<T> implements AutoCloseable {
     private final String key;
     private final Function<byte[], T> reading;
     private final T fallback;
+    private final boolean isMapped;
     private final SerialExecutor following;
     private final BackgroundWork asking;
     private final Listeners<Change<T>> listeners;
@@ -73,13 +74,15 @@ public final class ConfigValue<T> implements AutoCloseable {
             RecipeClient client,
             String key,
             Function<byte[], T> reading,
-            T fallback) {
+            T fallback,
+            boolean isMapped) {
         this.tree = tree;
         this.values = values;
         this.client = client;
         this.key = key;
         this.reading = reading;
         this.fallback = fallback;
+        this.isMapped = isMapped;
         this.value = fallback;
         this.following = new SerialExecutor(client.runtime().callbackExecutor());
         this.asking = new BackgroundWork(client, tree.root(), following);
@@ -169,7 +172,7 @@ public final class ConfigValue<T> implements AutoCloseable {
      * @param <R> the type of the computed value
      */
     public <R> ConfigValue<R> map(Function<? super T, ? extends R> function) {
-        return tree.follow(key, bytes -> function.apply(reading.apply(bytes)), function.apply(fallback));
+        return tree.follow(key, bytes -> function.apply(reading.apply(bytes)), function.apply(fallback), true);
     }
 
     /** Stops following the key. Does not block. The value remains. */
@@ -182,6 +185,10 @@ public final class ConfigValue<T> implements AutoCloseable {
     /** {@return whether the server is known not to have the key} */
     boolean isMissing() {
         return loaded.isDone() && seen == null && problem == null;
+    }
+
+    boolean isMapped() {
+        return isMapped;
     }
 
     LastValid lastValid() {
@@ -307,7 +314,7 @@ public final class ConfigValue<T> implements AutoCloseable {
 
     /** An application may create a value for each read, and other values of the tree know more than the file. */
     private void adoptFromTree(ConfigEntry refused) {
-        switch (values.lastValid(refused)) {
+        switch (values.lastValid(this, refused)) {
             case LastValid.Data(ConfigEntry entry) -> adopt(entry);
             case LastValid.Fallback source -> become(source, fallback);
             case LastValid.Unknown _ -> {}

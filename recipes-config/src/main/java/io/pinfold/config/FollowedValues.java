@@ -3,16 +3,13 @@ package io.pinfold.config;
 import io.pinfold.client.Subscription;
 import java.lang.ref.WeakReference;
 import java.util.Collections;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -24,38 +21,21 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>values with listeners;
- *   <li>one open value of each key, which reports invalid data and keeps them out of the file, but only for a limited
- *       number of keys that do not exist;
+ *   <li>the {@link KeptValues}, which report invalid data and keep them out of the file;
  *   <li>the last value of each key that was closed with a problem, which still knows the last valid data.
  * </ul>
  *
  * <p>Thread-safe: its collections are, or are guarded by the lock.
  */
 final class FollowedValues {
-    /** An application may look for a key for each of its users. The earliest ones stay, as they are likely its settings. */
-    private static final int MAX_MISSING = 1_000;
-
-    /** The number of keys for which the state of a closed value is remembered. */
-    private static final int MAX_CLOSED = 1_000;
-
-    /** What a value knew when it was closed, and the latest data that it had seen. */
-    private record Closed(LastValid lastValid, ConfigEntry seen) {
-        /** {@return whether the value has missed no change before these data} Such a change might have been valid. */
-        boolean appliesTo(ConfigEntry refused) {
-            return seen.createdAt() == refused.createdAt() && refused.version() - seen.version() <= 1;
-        }
-    }
-
     private final Function<Consumer<ConfigSnapshot>, Subscription> snapshots;
     private final Set<Entry> open = Collections.synchronizedSet(new LinkedHashSet<>());
     private final Set<ConfigValue<?>> withListeners = ConcurrentHashMap.newKeySet();
-    private final Map<String, ConfigValue<?>> firstOfKey = new HashMap<>();
-    /** The values in {@code firstOfKey} whose keys are known not to exist. */
-    private final Set<ConfigValue<?>> missing = new HashSet<>();
+    private final KeptValues plain = new KeptValues();
+    /** A mapped value can refuse data that its source accepts, so it may have other last valid data. */
+    private final KeptValues mapped = new KeptValues();
 
-    /** By key, the most recently closed last. An application may close its value after each read. */
-    private final SequencedMap<String, Closed> lastClosed = new LinkedHashMap<>();
-
+    private final AtomicBoolean followsDeletions = new AtomicBoolean();
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<String, ConfigValue<?>> closedWithProblem = new ConcurrentHashMap<>();
     /** Cleared by the next garbage collection. A reference queue would be filled only some time after it. */
@@ -95,43 +75,17 @@ final class FollowedValues {
         collected().forEach(this::discard);
         Entry entry = new Entry(value, cleanup);
         open.add(entry);
-        lock.lock();
-        try {
-            firstOfKey.putIfAbsent(value.key(), value);
-            review(value);
-        } finally {
-            lock.unlock();
-        }
+        locked(() -> keptLike(value).add(value));
         return entry;
     }
 
-    /** {@return what the values of the tree know of the last valid state of a key whose current data are invalid} */
-    LastValid lastValid(ConfigEntry refused) {
+    /** {@return what the tree's other values know of the last valid state of a key whose current data a value has refused} */
+    LastValid lastValid(ConfigValue<?> value, ConfigEntry refused) {
         lock.lock();
         try {
-            ConfigValue<?> first = firstOfKey.get(refused.key());
-            LastValid known = first == null ? new LastValid.Unknown() : first.lastValid();
-            Closed closed = lastClosed.get(refused.key());
-            return known instanceof LastValid.Unknown && closed != null && closed.appliesTo(refused)
-                    ? closed.lastValid()
-                    : known;
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private void remember(ConfigValue<?> closing) {
-        ConfigEntry seen = closing.seen();
-        LastValid lastValid = closing.lastValid();
-        if (seen == null || lastValid instanceof LastValid.Unknown) {
-            return;
-        }
-        lock.lock();
-        try {
-            lastClosed.putLast(closing.key(), new Closed(lastValid, seen));
-            if (lastClosed.size() > MAX_CLOSED) {
-                lastClosed.pollFirstEntry();
-            }
+            LastValid known = keptLike(value).lastValid(refused);
+            KeptValues others = value.isMapped() ? plain : mapped;
+            return known instanceof LastValid.Unknown ? others.lastValid(refused) : known;
         } finally {
             lock.unlock();
         }
@@ -139,25 +93,24 @@ final class FollowedValues {
 
     /** Applies the limit for missing keys to a value that has taken a snapshot. */
     void review(ConfigValue<?> value) {
-        lock.lock();
-        try {
-            if (!value.isMissing()) {
-                missing.remove(value);
-            } else if (value.equals(firstOfKey.get(value.key()))
-                    && missing.add(value)
-                    && missing.size() > MAX_MISSING) {
-                release(value);
-            }
-        } finally {
-            lock.unlock();
-        }
+        locked(() -> keptLike(value).review(value));
     }
 
-    private void release(ConfigValue<?> value) {
+    private KeptValues keptLike(ConfigValue<?> value) {
+        return value.isMapped() ? mapped : plain;
+    }
+
+    private void forgetDeletedKeys(ConfigSnapshot snapshot) {
+        locked(() -> {
+            plain.forgetDeletedKeys(snapshot);
+            mapped.forgetDeletedKeys(snapshot);
+        });
+    }
+
+    private void locked(Runnable change) {
         lock.lock();
         try {
-            firstOfKey.remove(value.key(), value);
-            missing.remove(value);
+            change.run();
         } finally {
             lock.unlock();
         }
@@ -173,8 +126,10 @@ final class FollowedValues {
 
     void close(Entry entry, ConfigValue<?> value) {
         entry.changes.close();
-        remember(value);
-        release(value);
+        if (followsDeletions.compareAndSet(false, true)) {
+            var _ = snapshots.apply(this::forgetDeletedKeys); // The subscription ends with the tree.
+        }
+        locked(() -> keptLike(value).close(value));
         if (value.problem().isPresent()) {
             closedWithProblem.put(value.key(), value);
         }

@@ -1,7 +1,9 @@
 package io.pinfold.config;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,12 +12,16 @@ import io.pinfold.framework.Codec;
 import io.pinfold.testing.OpType;
 import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Period;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a value returns if the first data that it sees are invalid. Its default is 30. */
@@ -92,6 +98,40 @@ class UnknownValueTest {
         }
 
         assertEquals(List.of(30, 30, 365, 365, 365), read);
+    }
+
+    @SimulatedTest(members = 1)
+    void soDoesAValueThatIsMappedForEachRead(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        publish(ensemble, "P365D");
+        ConfigTree tree = ready(client);
+        Supplier<ConfigValue<Period>> retention =
+                () -> tree.value(KEY, Codec.TEXT, "P30D").map(Period::parse);
+        assertEquals(Period.ofDays(365), retention.get().get());
+        publish(ensemble, "400d");
+        ensemble.faults().isolate(client);
+
+        assertEquals(Period.ofDays(365), retention.get().get());
+    }
+
+    @Tag("slow")
+    @SimulatedTest(members = 1)
+    void treeForgetsTheDataOfADeletedKey(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        publish(ensemble, "365");
+        ConfigTree tree = ready(client);
+        WeakReference<ConfigEntry> data = readAndClose(tree);
+
+        client.delete(ROOT + "/" + KEY);
+        ensemble.advance(REST);
+        System.gc();
+
+        assertNull(data.get());
+        tree.close();
+    }
+
+    private static WeakReference<ConfigEntry> readAndClose(ConfigTree tree) {
+        try (ConfigValue<Integer> days = days(tree)) {
+            return new WeakReference<>(requireNonNull(days.seen()));
+        }
     }
 
     @SimulatedTest(members = 1)
