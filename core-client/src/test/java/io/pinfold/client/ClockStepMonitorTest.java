@@ -1,5 +1,6 @@
 package io.pinfold.client;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.concurrent.CompletableFuture;
@@ -61,7 +62,7 @@ class ClockStepMonitorTest {
         monitor.stop();
         AtomicInteger notifications = new AtomicInteger();
 
-        CompletableFuture.runAsync(() -> monitor.add(notifications::incrementAndGet))
+        CompletableFuture.runAsync(() -> monitor.add(notifications::incrementAndGet), NEW_THREAD)
                 .get(30, TimeUnit.SECONDS);
 
         monitor.notifyListeners();

@@ -1,5 +1,6 @@
 package io.pinfold.framework;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
@@ -48,8 +49,8 @@ class SharedListingsTest {
         listUpToEach(queue(3));
         client.answerAll();
 
-        CompletableFuture<PlaceListing> answer =
-                CompletableFuture.supplyAsync(() -> listings.list("/q")).get(30, TimeUnit.SECONDS);
+        CompletableFuture<PlaceListing> answer = CompletableFuture.supplyAsync(() -> listings.list("/q"), NEW_THREAD)
+                .get(30, TimeUnit.SECONDS);
         client.answerAll();
 
         assertEquals(3, answer.join().size());

@@ -1,5 +1,6 @@
 package io.pinfold.server;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -106,13 +107,15 @@ class DiskFailureTest {
                 RawClient reader = new RawClient(server.clientPort())) {
             assertEquals(0, writer.create("/before", CreateMode.PERSISTENT));
             disk.fill();
-            CompletableFuture<Integer> written = CompletableFuture.supplyAsync(() -> {
-                int error = created(writer, "/waits");
-                while (error == ErrorCode.NO_ROOM.number()) { // the server noticed before it had this request
-                    error = created(writer, "/waits");
-                }
-                return error;
-            });
+            CompletableFuture<Integer> written = CompletableFuture.supplyAsync(
+                    () -> {
+                        int error = created(writer, "/waits");
+                        while (error == ErrorCode.NO_ROOM.number()) { // the server noticed before it had this request
+                            error = created(writer, "/waits");
+                        }
+                        return error;
+                    },
+                    NEW_THREAD);
             await().atMost(Duration.ofMinutes(1)).until(disk::refusedToWrite);
             assertTrue(reader.exists("/before"));
             disk.heal();
@@ -132,7 +135,7 @@ class DiskFailureTest {
         server.close();
 
         disk.fill();
-        CompletableFuture<PinfoldServer> start = CompletableFuture.supplyAsync(this::start);
+        CompletableFuture<PinfoldServer> start = CompletableFuture.supplyAsync(this::start, NEW_THREAD);
         await().atMost(Duration.ofMinutes(1)).until(() -> disk.refusedToWrite() || start.isDone());
         assertFalse(start.isDone());
         disk.heal();
@@ -165,7 +168,7 @@ class DiskFailureTest {
         try (RawClient writer = new RawClient(server.clientPort())) {
             assertEquals(0, writer.create("/before", CreateMode.PERSISTENT));
             disk.fill();
-            CompletableFuture.runAsync(() -> created(writer, "/lost"));
+            CompletableFuture.runAsync(() -> created(writer, "/lost"), NEW_THREAD);
             await().atMost(Duration.ofMinutes(1)).until(disk::refusedToWrite);
             server.close();
         }

@@ -1,5 +1,6 @@
 package io.pinfold.server;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -50,7 +51,7 @@ class PortFuzzTest {
             assertTrue(server.awaitServing(Duration.ofSeconds(20)));
             endNanos = System.nanoTime() + Duration.ofSeconds(SECONDS).toNanos();
             InetSocketAddress admin = server.adminAddress();
-            CompletableFuture<Long> client = CompletableFuture.supplyAsync(() -> slowestMillis(server));
+            CompletableFuture<Long> client = CompletableFuture.supplyAsync(() -> slowestMillis(server), NEW_THREAD);
             List<CompletableFuture<Void>> strangers = new ArrayList<>();
             strangers.add(repeat(0, input -> askAsClient(server.clientPort(), input)));
             strangers.add(repeat(1, input -> speakAsPeer(peerPort, server.epoch(), input)));
@@ -82,16 +83,18 @@ class PortFuzzTest {
     }
 
     private CompletableFuture<Void> repeat(int number, Stranger stranger) {
-        return CompletableFuture.runAsync(() -> {
-            FuzzedInput input = new FuzzedInput(SEED * 3 + number, LONGEST);
-            while (System.nanoTime() < endNanos) {
-                try {
-                    stranger.speak(input);
-                } catch (IOException e) {
-                    continue; // hung up on, as it should be
-                }
-            }
-        });
+        return CompletableFuture.runAsync(
+                () -> {
+                    FuzzedInput input = new FuzzedInput(SEED * 3 + number, LONGEST);
+                    while (System.nanoTime() < endNanos) {
+                        try {
+                            stranger.speak(input);
+                        } catch (IOException e) {
+                            continue; // hung up on, as it should be
+                        }
+                    }
+                },
+                NEW_THREAD);
     }
 
     private static void askAsClient(int port, FuzzedInput input) throws IOException {

@@ -1,5 +1,6 @@
 package io.pinfold.config;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -350,7 +351,8 @@ class ConfigTreeTest extends RecipeScene {
         List<CompletableFuture<Versioned<Integer>>> updates = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             ConfigTree who = i % 2 == 0 ? config : theirs;
-            updates.add(CompletableFuture.supplyAsync(() -> who.update("n", Codec.INT_TEXT, 0, n -> n + 1)));
+            updates.add(
+                    CompletableFuture.supplyAsync(() -> who.update("n", Codec.INT_TEXT, 0, n -> n + 1), NEW_THREAD));
         }
         for (CompletableFuture<Versioned<Integer>> update : updates) {
             get(update);

@@ -1,5 +1,6 @@
 package io.pinfold.config;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -501,11 +502,13 @@ class CounterTest extends RecipeScene {
         DistributedCounter busy = DistributedCounter.at(other, path);
         slow.get();
         AtomicBoolean over = new AtomicBoolean();
-        CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
-            while (!over.get()) {
-                busy.incrementAndGet();
-            }
-        });
+        CompletableFuture<Void> load = CompletableFuture.runAsync(
+                () -> {
+                    while (!over.get()) {
+                        busy.incrementAndGet();
+                    }
+                },
+                NEW_THREAD);
         try {
             for (int i = 0; i < 3; i++) {
                 get(slow.updateAsync(number -> {

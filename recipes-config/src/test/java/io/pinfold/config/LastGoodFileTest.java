@@ -1,5 +1,6 @@
 package io.pinfold.config;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -44,7 +45,7 @@ class LastGoodFileTest {
         ConfigSnapshot snapshot = new ConfigSnapshot(keys, 1, true, entries);
         LastGoodFile file =
                 new LastGoodFile(directory.resolve("last-good"), keys, Runnable::run, UnaryOperator.identity());
-        CompletableFuture<Integer> flags = CompletableFuture.supplyAsync(this::flagsOfTheNewFile);
+        CompletableFuture<Integer> flags = CompletableFuture.supplyAsync(this::flagsOfTheNewFile, NEW_THREAD);
 
         while (!flags.isDone()) {
             file.save(snapshot, Freshness.LIVE);

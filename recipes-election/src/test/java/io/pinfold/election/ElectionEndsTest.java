@@ -1,5 +1,6 @@
 package io.pinfold.election;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -381,8 +382,8 @@ class ElectionEndsTest extends ElectionScene {
         Leadership elsewhere = LeaderElection.at(client, path + "-2").campaign();
         List<CompletableFuture<Void>> closings = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
-            closings.add(CompletableFuture.runAsync(election::close));
-            closings.add(CompletableFuture.runAsync(elsewhere::close));
+            closings.add(CompletableFuture.runAsync(election::close, NEW_THREAD));
+            closings.add(CompletableFuture.runAsync(elsewhere::close, NEW_THREAD));
         }
         for (CompletableFuture<Void> closing : closings) {
             closing.get(60, TimeUnit.SECONDS);

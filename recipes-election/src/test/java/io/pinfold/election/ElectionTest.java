@@ -1,5 +1,6 @@
 package io.pinfold.election;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -412,13 +413,15 @@ class ElectionTest extends ElectionScene {
     @Test
     void observerWaitsForALeader() throws Exception {
         LeaderObserver observer = open(LeaderObserver.at(other, path));
-        CompletableFuture<Optional<Leader>> awaited = CompletableFuture.supplyAsync(() -> {
-            try {
-                return observer.awaitLeader(Duration.ofSeconds(20));
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
-            }
-        });
+        CompletableFuture<Optional<Leader>> awaited = CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return observer.awaitLeader(Duration.ofSeconds(20));
+                    } catch (InterruptedException e) {
+                        throw new AssertionError(e);
+                    }
+                },
+                NEW_THREAD);
 
         Leadership leadership = candidate(client, "a").build().campaign();
 

@@ -1,5 +1,6 @@
 package io.pinfold.election;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -213,7 +214,7 @@ class LeaderCodeFailsTest extends ElectionScene {
     void electionClosedAtItsStartLeavesNoCandidate() throws Exception {
         for (int i = 0; i < 50; i++) {
             LeaderElection election = candidate(client, "a").build();
-            CompletableFuture<Void> closed = CompletableFuture.runAsync(election::close);
+            CompletableFuture<Void> closed = CompletableFuture.runAsync(election::close, NEW_THREAD);
             try {
                 election.runAsync(Leadership::ended).get(9, TimeUnit.SECONDS);
             } catch (IllegalStateException e) {

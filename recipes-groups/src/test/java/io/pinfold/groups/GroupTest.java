@@ -1,5 +1,6 @@
 package io.pinfold.groups;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -162,13 +163,15 @@ class GroupTest extends RecipeScene {
     @Test
     void successorWaitsForTheSessionOfItsPredecessor() throws Exception {
         Membership<String> before = mine.join("worker-1", "before");
-        CompletableFuture<Membership<String>> after = CompletableFuture.supplyAsync(() -> {
-            try {
-                return theirs.join("worker-1", "after", Duration.ofSeconds(20));
-            } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-            }
-        });
+        CompletableFuture<Membership<String>> after = CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return theirs.join("worker-1", "after", Duration.ofSeconds(20));
+                    } catch (InterruptedException e) {
+                        throw new IllegalStateException(e);
+                    }
+                },
+                NEW_THREAD);
 
         before.close();
 
@@ -273,7 +276,7 @@ class GroupTest extends RecipeScene {
 
         assertEquals(Optional.empty(), theirs.awaitSize(2, Duration.ofMillis(100)));
         CompletableFuture<Void> later = CompletableFuture.runAsync(
-                () -> mine.joinAsync("worker-2", "here").join());
+                () -> mine.joinAsync("worker-2", "here").join(), NEW_THREAD);
 
         assertEquals(
                 2, theirs.awaitSize(2, Duration.ofSeconds(20)).orElseThrow().size());
@@ -299,13 +302,15 @@ class GroupTest extends RecipeScene {
     @Test
     void closedGroupEndsAllWaits() throws Exception {
         mine.ready().get(60, TimeUnit.SECONDS);
-        CompletableFuture<Optional<Members<String>>> waiting = CompletableFuture.supplyAsync(() -> {
-            try {
-                return mine.awaitSize(5, Duration.ofSeconds(30));
-            } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-            }
-        });
+        CompletableFuture<Optional<Members<String>>> waiting = CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return mine.awaitSize(5, Duration.ofSeconds(30));
+                    } catch (InterruptedException e) {
+                        throw new IllegalStateException(e);
+                    }
+                },
+                NEW_THREAD);
         mine.close();
         ExecutionException failed = assertThrows(ExecutionException.class, () -> get(waiting));
         assertInstanceOf(ClientClosedException.class, failed.getCause());

@@ -1,5 +1,6 @@
 package io.pinfold.groups;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -301,9 +302,9 @@ class RegistryTest extends RecipeScene {
         for (int round = 0; round < 50; round++) {
             String key = "round-" + round;
             CompletableFuture<CompletableFuture<Void>> drained =
-                    CompletableFuture.supplyAsync(() -> mine.update(now -> now.withEnabled(false)));
+                    CompletableFuture.supplyAsync(() -> mine.update(now -> now.withEnabled(false)), NEW_THREAD);
             CompletableFuture<CompletableFuture<Void>> described =
-                    CompletableFuture.supplyAsync(() -> mine.update(now -> now.withMeta(key, "done")));
+                    CompletableFuture.supplyAsync(() -> mine.update(now -> now.withMeta(key, "done")), NEW_THREAD);
             get(get(drained));
             get(get(described));
             eventually(() ->

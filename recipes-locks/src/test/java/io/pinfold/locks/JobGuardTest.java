@@ -1,5 +1,6 @@
 package io.pinfold.locks;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -73,7 +74,7 @@ class JobGuardTest extends RecipeScene {
         };
         JobGuard late = hourly(client).clock(clock).build();
         CompletableFuture<Optional<JobRun>> second =
-                CompletableFuture.supplyAsync(late::tryBeginAsync).thenCompose(attempt -> attempt);
+                CompletableFuture.supplyAsync(late::tryBeginAsync, NEW_THREAD).thenCompose(attempt -> attempt);
         try {
             get(foundDue);
             first.complete();

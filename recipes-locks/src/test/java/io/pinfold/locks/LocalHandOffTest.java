@@ -1,5 +1,6 @@
 package io.pinfold.locks;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -135,13 +136,15 @@ class LocalHandOffTest extends RecipeScene {
     @Test
     void callerThatArrivesDuringANonWaitingAttemptWaits() throws Exception {
         Lease others = elsewhere.acquire();
-        CompletableFuture<Boolean> tried = CompletableFuture.supplyAsync(() -> {
-            try {
-                return lock.tryAcquire().isPresent();
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
-            }
-        });
+        CompletableFuture<Boolean> tried = CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return lock.tryAcquire().isPresent();
+                    } catch (InterruptedException e) {
+                        throw new AssertionError(e);
+                    }
+                },
+                NEW_THREAD);
         CompletableFuture<Lease> waits = lock.acquireAsync();
 
         assertFalse(get(tried));

@@ -1,5 +1,6 @@
 package io.pinfold.locks;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -132,15 +133,19 @@ class LockFaultTest extends RecipeScene {
     void outageDoesNotDelayTheTimeout() throws Exception {
         DistributedLock.at(other, path).acquire();
         client.exists(path); // connected, so that its znode exists long before the timeout
-        CompletableFuture<Long> taken = CompletableFuture.supplyAsync(() -> {
-            long start = System.nanoTime();
-            try {
-                assertEquals(Optional.empty(), DistributedLock.at(client, path).tryAcquire(Duration.ofMillis(1200)));
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
-            }
-            return System.nanoTime() - start;
-        });
+        CompletableFuture<Long> taken = CompletableFuture.supplyAsync(
+                () -> {
+                    long start = System.nanoTime();
+                    try {
+                        assertEquals(
+                                Optional.empty(),
+                                DistributedLock.at(client, path).tryAcquire(Duration.ofMillis(1200)));
+                    } catch (InterruptedException e) {
+                        throw new AssertionError(e);
+                    }
+                    return System.nanoTime() - start;
+                },
+                NEW_THREAD);
         awaitChildren(path, 2);
         client.exists(path); // so earlier replies have arrived
 

@@ -1,5 +1,6 @@
 package io.pinfold.locks;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -346,7 +347,7 @@ class LockTest extends RecipeScene {
     void leaseMayBeClosedByAnyThreadAndRepeatedly() throws Exception {
         Lease lease = DistributedLock.at(client, path).acquire();
 
-        get(CompletableFuture.runAsync(lease::close));
+        get(CompletableFuture.runAsync(lease::close, NEW_THREAD));
         lease.close();
         get(lease.closeAsync());
 

@@ -1,5 +1,6 @@
 package io.pinfold.locks;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -80,7 +81,7 @@ class LocksMisusedTest extends RecipeScene {
             Lease lease = each.acquire();
             List<CompletableFuture<Void>> closings = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
-                closings.add(CompletableFuture.runAsync(lease::close));
+                closings.add(CompletableFuture.runAsync(lease::close, NEW_THREAD));
                 closings.add(lease.closeAsync());
             }
             for (CompletableFuture<Void> closing : closings) {

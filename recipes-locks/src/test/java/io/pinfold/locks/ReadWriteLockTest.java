@@ -1,5 +1,6 @@
 package io.pinfold.locks;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -226,17 +227,21 @@ class ReadWriteLockTest extends RecipeScene {
 
     @Test
     void readerOfAnotherThreadMayWrite() throws Exception {
-        Lease reading = get(CompletableFuture.supplyAsync(() -> {
-            try {
-                return here.read().acquire();
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
-            }
-        }));
-        CompletableFuture<Void> soon = CompletableFuture.runAsync(() -> {
-            awaitChildren(path, 2);
-            reading.close();
-        });
+        Lease reading = get(CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return here.read().acquire();
+                    } catch (InterruptedException e) {
+                        throw new AssertionError(e);
+                    }
+                },
+                NEW_THREAD));
+        CompletableFuture<Void> soon = CompletableFuture.runAsync(
+                () -> {
+                    awaitChildren(path, 2);
+                    reading.close();
+                },
+                NEW_THREAD);
 
         here.write().acquire().close();
 

@@ -1,5 +1,6 @@
 package io.pinfold.locks;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -203,13 +204,15 @@ class SemaphoreTest extends RecipeScene {
         List<CompletableFuture<Boolean>> all = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             DistributedSemaphore semaphore = i % 2 == 0 ? here : there;
-            all.add(CompletableFuture.supplyAsync(() -> {
-                try {
-                    return semaphore.tryAcquire().isPresent();
-                } catch (InterruptedException e) {
-                    throw new AssertionError(e);
-                }
-            }));
+            all.add(CompletableFuture.supplyAsync(
+                    () -> {
+                        try {
+                            return semaphore.tryAcquire().isPresent();
+                        } catch (InterruptedException e) {
+                            throw new AssertionError(e);
+                        }
+                    },
+                    NEW_THREAD));
         }
 
         for (CompletableFuture<Boolean> each : all) {

@@ -1,5 +1,6 @@
 package io.pinfold.queue;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -89,7 +90,7 @@ class QueueFlowContractTest extends QueueContract {
         WorkQueue<String> bounded = on(client, builder -> builder.maxItems(4));
         bounded.put("1");
         bounded.put("2");
-        CompletableFuture<List<Receipt>> three = CompletableFuture.supplyAsync(() -> putThree(bounded));
+        CompletableFuture<List<Receipt>> three = CompletableFuture.supplyAsync(() -> putThree(bounded), NEW_THREAD);
         assertEquals(2, theirs.size());
 
         next(theirs).ack();

@@ -1,5 +1,7 @@
 package com.example.mistakes;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
+
 import io.pinfold.Acl;
 import io.pinfold.WatchMode;
 import io.pinfold.client.CreateOptions;
@@ -139,7 +141,7 @@ final class Beginner {
                         client -> {
                             ThreadOwnedLock lock =
                                     DistributedLock.at(client, "/thread").asJavaLock();
-                            CompletableFuture.runAsync(lock::lock).join();
+                            CompletableFuture.runAsync(lock::lock, NEW_THREAD).join();
                             lock.unlock();
                         }),
                 new Mistake(

@@ -1,5 +1,6 @@
 package com.example.registry;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -78,13 +79,15 @@ class RegistryTest {
 
     private static void exclude(Registry registry, Registry other) throws Exception {
         CompletableFuture<String> waiting = registry.withLock("/lock", () -> {
-            CompletableFuture<String> second = CompletableFuture.supplyAsync(() -> {
-                try {
-                    return other.withLock("/lock", () -> "mine");
-                } catch (Exception e) {
-                    throw new IllegalStateException(e);
-                }
-            });
+            CompletableFuture<String> second = CompletableFuture.supplyAsync(
+                    () -> {
+                        try {
+                            return other.withLock("/lock", () -> "mine");
+                        } catch (Exception e) {
+                            throw new IllegalStateException(e);
+                        }
+                    },
+                    NEW_THREAD);
             assertThrows(TimeoutException.class, () -> second.get(100, TimeUnit.MILLISECONDS));
             return second;
         });

@@ -1,5 +1,6 @@
 package io.pinfold.testing;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -61,7 +62,7 @@ class AdminCommandsInteropTest {
         int first = FreePort.pick();
         int second = FreePort.pick();
         CompletableFuture<ApacheZooKeeper> starting =
-                CompletableFuture.supplyAsync(() -> theirs(first).leading().start());
+                CompletableFuture.supplyAsync(() -> theirs(first).leading().start(), NEW_THREAD);
         ApacheZooKeeper standing = open(theirs(second).start());
         Path file = Files.writeString(directory.resolve("zoo.cfg"), """
             clientPort=0

@@ -1,5 +1,6 @@
 package io.pinfold.testing;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -100,7 +101,7 @@ class CutoverTest {
             owner.create("/lock", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
             owner.exists("/after", events::add);
             AtomicBoolean isOver = new AtomicBoolean();
-            CompletableFuture<Integer> written = CompletableFuture.supplyAsync(() -> write(writer, isOver));
+            CompletableFuture<Integer> written = CompletableFuture.supplyAsync(() -> write(writer, isOver), NEW_THREAD);
 
             ApacheZooKeeper leader = old.leader();
             List<ApacheZooKeeper> stopped = Stream.concat(
@@ -153,7 +154,7 @@ class CutoverTest {
         try (ZooKeeper client = new ZooKeeper(server.connectString(), 30_000, event -> {})) {
             awaitProof(client);
             AtomicBoolean isOver = new AtomicBoolean();
-            CompletableFuture<Integer> written = CompletableFuture.supplyAsync(() -> write(client, isOver));
+            CompletableFuture<Integer> written = CompletableFuture.supplyAsync(() -> write(client, isOver), NEW_THREAD);
 
             ApacheZooKeeper leader = old.leader();
             List<ApacheZooKeeper> one = old.servers().stream()

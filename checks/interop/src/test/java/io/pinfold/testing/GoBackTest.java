@@ -1,5 +1,6 @@
 package io.pinfold.testing;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -171,7 +172,7 @@ class GoBackTest {
                             KeeperException.NotReadOnlyException.class, () -> reader.setData("/more", new byte[1], -1));
                 }
             }
-            CompletableFuture<Integer> last = CompletableFuture.supplyAsync(() -> writeUntilTheEnd(client));
+            CompletableFuture<Integer> last = CompletableFuture.supplyAsync(() -> writeUntilTheEnd(client), NEW_THREAD);
             await().atMost(PATIENCE).until(() -> client.exists("/last-200", false) != null);
             for (ApacheZooKeeper server : servers) {
                 String facts = FourLetterWord.ask(server.port(), "mntr", PATIENCE);
@@ -236,7 +237,8 @@ class GoBackTest {
             Thread following = new Thread(() -> moveBack(pinfold.config(member)));
             following.start();
             startZooKeeper(true);
-            CompletableFuture<List<String>> writing = CompletableFuture.supplyAsync(() -> write(client, isOver));
+            CompletableFuture<List<String>> writing =
+                    CompletableFuture.supplyAsync(() -> write(client, isOver), NEW_THREAD);
             awaitChangeAfter(zxid(pinfold.port(member)));
 
             pinfold.kill(member);

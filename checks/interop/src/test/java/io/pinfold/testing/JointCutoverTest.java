@@ -1,5 +1,6 @@
 package io.pinfold.testing;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -140,7 +141,7 @@ class JointCutoverTest {
             String fence = "touch " + held + "; while [ ! -e " + refused + " ]; do sleep 0.05; done; "
                     + FinishRun.kill(old.servers());
             CompletableFuture<FinishRun> first =
-                    CompletableFuture.supplyAsync(() -> FinishRun.of(followers.config(0), fence, "60s"));
+                    CompletableFuture.supplyAsync(() -> FinishRun.of(followers.config(0), fence, "60s"), NEW_THREAD);
             await().atMost(PATIENCE).until(() -> Files.exists(held) || first.isDone());
 
             Cutover.say(Cutover.GO, second);

@@ -1,5 +1,6 @@
 package io.pinfold.testing;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -65,7 +66,8 @@ class MoveCheckTest {
                 PinfoldClient client = PinfoldClient.connect(server.connectString())) {
             client.create("/before", new byte[] {1}, CreateOptions.PERSISTENT.withAcl(Acl.READ_ONLY));
             AtomicBoolean isOver = new AtomicBoolean();
-            CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> write(client, "/written-", isOver));
+            CompletableFuture<Void> writes =
+                    CompletableFuture.runAsync(() -> write(client, "/written-", isOver), NEW_THREAD);
 
             int exitCode = check(server, "--duration", "3s");
             isOver.set(true);
@@ -82,7 +84,8 @@ class MoveCheckTest {
     void checkGoesOnWhenTheLeaderRestarts() throws Exception {
         try (ApacheZooKeeper server = ApacheZooKeeper.builder().leading().start();
                 PinfoldClient client = PinfoldClient.connect(server.connectString())) {
-            CompletableFuture<Integer> check = CompletableFuture.supplyAsync(() -> check(server, "--duration", "8s"));
+            CompletableFuture<Integer> check =
+                    CompletableFuture.supplyAsync(() -> check(server, "--duration", "8s"), NEW_THREAD);
             await().atMost(Duration.ofMinutes(1)).until(() -> out.toString().contains("following"));
 
             server.kill();

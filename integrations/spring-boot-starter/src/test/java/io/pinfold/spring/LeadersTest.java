@@ -1,5 +1,6 @@
 package io.pinfold.spring;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -79,7 +80,7 @@ class LeadersTest {
         ensemble.faults().isolate(client);
         await().until(() -> client.sessionState() != SessionState.CONNECTED);
 
-        assertThat(CompletableFuture.runAsync(leaders::stop)).succeedsWithin(Duration.ofSeconds(15));
+        assertThat(CompletableFuture.runAsync(leaders::stop, NEW_THREAD)).succeedsWithin(Duration.ofSeconds(15));
 
         assertThat(importer.isRunning()).isFalse();
         ensemble.faults().restore(client);

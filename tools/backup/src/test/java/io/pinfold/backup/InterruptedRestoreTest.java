@@ -1,5 +1,6 @@
 package io.pinfold.backup;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -116,14 +117,16 @@ class InterruptedRestoreTest extends BackupScene {
             hasty.awaitConnected(Duration.ofSeconds(60));
             RestoreSurvey survey = RestoreSurvey.of(file(), client, selection);
             server.close();
-            CompletableFuture<Void> restarted = CompletableFuture.runAsync(() -> {
-                assertThrows(PinfoldException.class, () -> hasty.exists("/"));
-                try {
-                    server = PinfoldServer.start(config().withClientPort(port));
-                } catch (IOException e) {
-                    throw new IllegalStateException(e);
-                }
-            });
+            CompletableFuture<Void> restarted = CompletableFuture.runAsync(
+                    () -> {
+                        assertThrows(PinfoldException.class, () -> hasty.exists("/"));
+                        try {
+                            server = PinfoldServer.start(config().withClientPort(port));
+                        } catch (IOException e) {
+                            throw new IllegalStateException(e);
+                        }
+                    },
+                    NEW_THREAD);
             SubtreeRestore restore = new SubtreeRestore(
                     hasty, selection, ExistingPolicy.REFUSE, survey, RequestLimit.UNKNOWN, done -> {});
 

@@ -1,5 +1,6 @@
 package io.pinfold.cli;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -49,7 +50,8 @@ class ElectCommandTest extends CommandScene {
                 "echo $PINFOLD_TERM >> " + terms + "; [ $(wc -l < " + terms + ") -gt 1 ] && exit 4; exec sleep 1000";
         try (LeaderObserver observer = LeaderObserver.at(client, "/elections/again")) {
             CompletableFuture<Invocation> run = CompletableFuture.supplyAsync(
-                    () -> elect("/elections/again", "--again", "--metadata", "here:1", "--", "sh", "-c", once));
+                    () -> elect("/elections/again", "--again", "--metadata", "here:1", "--", "sh", "-c", once),
+                    NEW_THREAD);
             Leader first = observer.awaitLeader(Duration.ofSeconds(30)).orElseThrow();
             assertEquals("here:1", first.metadata());
             Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(terms));

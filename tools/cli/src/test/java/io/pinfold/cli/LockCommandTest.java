@@ -1,5 +1,6 @@
 package io.pinfold.cli;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -127,17 +128,19 @@ class LockCommandTest extends CommandScene {
         CompletableFuture<Invocation> run;
         try (silent) {
             String loop = loop();
-            run = CompletableFuture.supplyAsync(() -> Invocation.of(
-                    "lock",
-                    "-s",
-                    silent.connectString(),
-                    "--session-timeout",
-                    "2s",
-                    "/silent",
-                    "--",
-                    "sh",
-                    "-c",
-                    loop));
+            run = CompletableFuture.supplyAsync(
+                    () -> Invocation.of(
+                            "lock",
+                            "-s",
+                            silent.connectString(),
+                            "--session-timeout",
+                            "2s",
+                            "/silent",
+                            "--",
+                            "sh",
+                            "-c",
+                            loop),
+                    NEW_THREAD);
             child(run);
         }
 
@@ -153,19 +156,21 @@ class LockCommandTest extends CommandScene {
         CompletableFuture<Invocation> run;
         try (gone) {
             String loop = loop();
-            run = CompletableFuture.supplyAsync(() -> Invocation.of(
-                    "lock",
-                    "-s",
-                    gone.connectString(),
-                    "--session-timeout",
-                    "4s",
-                    "--uncertain",
-                    "stop",
-                    "/gone",
-                    "--",
-                    "sh",
-                    "-c",
-                    loop));
+            run = CompletableFuture.supplyAsync(
+                    () -> Invocation.of(
+                            "lock",
+                            "-s",
+                            gone.connectString(),
+                            "--session-timeout",
+                            "4s",
+                            "--uncertain",
+                            "stop",
+                            "/gone",
+                            "--",
+                            "sh",
+                            "-c",
+                            loop),
+                    NEW_THREAD);
             child(run);
         }
 
@@ -322,7 +327,7 @@ class LockCommandTest extends CommandScene {
     }
 
     private static CompletableFuture<Invocation> begin(String... args) {
-        return CompletableFuture.supplyAsync(() -> lock(args));
+        return CompletableFuture.supplyAsync(() -> lock(args), NEW_THREAD);
     }
 
     /** {@return shell code that says that it runs, and who it is} */

@@ -1,5 +1,6 @@
 package io.pinfold.console;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -123,13 +124,15 @@ class InterruptedChangesTest {
         ensemble.isolate(cut);
         others.delete(path);
         others.create(path, "new".getBytes(UTF_8));
-        CompletableFuture<RawHttp.Answer> answer = CompletableFuture.supplyAsync(() -> {
-            try {
-                return eve.post(change, form);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
+        CompletableFuture<RawHttp.Answer> answer = CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return eve.post(change, form);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                },
+                NEW_THREAD);
         await().atMost(SOON).until(() -> !ensemble.server(cut).isServing());
         ensemble.heal(cut);
         return answer.get();

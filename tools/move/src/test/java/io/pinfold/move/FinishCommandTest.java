@@ -1,5 +1,6 @@
 package io.pinfold.move;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -60,13 +61,15 @@ class FinishCommandTest {
         StringWriter err = new StringWriter();
         try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             server.bind(UnixDomainSocketAddress.of(dir.resolve("move.socket")));
-            CompletableFuture<Integer> command = CompletableFuture.supplyAsync(() -> new CommandLine(
-                            new FinishCommand(NO_SERVER))
-                    .setErr(new PrintWriter(err, true))
-                    .execute(
-                            config.toString(),
-                            "--fence",
-                            "sleep 300 & echo $! > " + started + ".new; mv " + started + ".new " + started + "; wait"));
+            CompletableFuture<Integer> command = CompletableFuture.supplyAsync(
+                    () -> new CommandLine(new FinishCommand(NO_SERVER))
+                            .setErr(new PrintWriter(err, true))
+                            .execute(
+                                    config.toString(),
+                                    "--fence",
+                                    "sleep 300 & echo $! > " + started + ".new; mv " + started + ".new " + started
+                                            + "; wait"),
+                    NEW_THREAD);
             try (SocketChannel operator = server.accept()) {
                 Cutover.say(Cutover.HELD, operator);
                 await().atMost(PATIENCE).until(() -> Files.exists(started));
@@ -164,14 +167,15 @@ class FinishCommandTest {
         StringWriter err = new StringWriter();
         try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             server.bind(UnixDomainSocketAddress.of(dir.resolve("move.socket")));
-            CompletableFuture<Integer> command =
-                    CompletableFuture.supplyAsync(() -> new CommandLine(new FinishCommand(NO_SERVER))
+            CompletableFuture<Integer> command = CompletableFuture.supplyAsync(
+                    () -> new CommandLine(new FinishCommand(NO_SERVER))
                             .setOut(new PrintWriter(out, true))
                             .setErr(new PrintWriter(err, true))
                             .execute(
                                     config.toString(),
                                     "--fence",
-                                    "while [ -e " + config + " -a ! -e " + go + " ]; do sleep 0.05; done; exit 3"));
+                                    "while [ -e " + config + " -a ! -e " + go + " ]; do sleep 0.05; done; exit 3"),
+                    NEW_THREAD);
             try (SocketChannel operator = server.accept()) {
                 operator.read(ByteBuffer.allocate(100)); // how long requests of clients may wait
                 Cutover.say(Cutover.HELD, operator);

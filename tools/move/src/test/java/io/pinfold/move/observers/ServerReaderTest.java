@@ -1,5 +1,6 @@
 package io.pinfold.move.observers;
 
+import static io.pinfold.testlog.TestThreads.NEW_THREAD;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -41,7 +42,7 @@ class ServerReaderTest {
             long next = client.exists("/first").orElseThrow().czxid() + 1;
             try (ServerReader reader =
                     new ServerReader(dir, (InetSocketAddress) member.getLocalSocketAddress(), 1 << 20)) {
-                CompletableFuture<String> reading = CompletableFuture.supplyAsync(() -> read(reader));
+                CompletableFuture<String> reading = CompletableFuture.supplyAsync(() -> read(reader), NEW_THREAD);
                 try (Socket question = member.accept()) {
                     question.getInputStream().readNBytes(4);
                     question.getOutputStream()
