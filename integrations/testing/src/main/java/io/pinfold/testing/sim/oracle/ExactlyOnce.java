@@ -1,7 +1,6 @@
 package io.pinfold.testing.sim.oracle;
 
 import io.pinfold.server.tree.Txn;
-import io.pinfold.wire.Request;
 
 /**
  * A successful request changed the state exactly once, a refused request never did, and every change belongs to a
@@ -29,9 +28,7 @@ final class ExactlyOnce implements Invariant {
     }
 
     private void answered(RequestRecord request) {
-        boolean changes = !(request.request instanceof Request.Multi multi)
-                || !multi.ops().isEmpty();
-        if (request.succeeded() && request.step == null && changes && !request.connectionHistory.wild) {
+        if (request.succeeded() && request.step == null && request.isChange() && !request.connectionHistory.wild) {
             throw violation(request + " was answered with success at 0x"
                     + Long.toHexString(request.header == null ? 0 : request.header.zxid())
                     + ", but that change belongs to another request");

@@ -59,7 +59,7 @@ final class FifoClientOrder implements Invariant {
             if (earlier.number >= match.requestRecord().number) {
                 return;
             }
-            if (earlier.isWrite() && earlier.step == null && !refusable(earlier, match, history)) {
+            if (earlier.isChange() && earlier.step == null && !refusable(earlier, match, history)) {
                 throw violation(match.requestRecord() + " happened, but " + earlier + " did not");
             }
         }

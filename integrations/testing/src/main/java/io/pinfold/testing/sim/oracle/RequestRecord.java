@@ -49,6 +49,12 @@ final class RequestRecord {
         return request.opCode().isWrite() && request.opCode() != OpCode.RECONFIG;
     }
 
+    /** {@return whether this write changes something if it succeeds} The log does not tell an empty transaction from a refused request. */
+    boolean isChange() {
+        return isWrite()
+                && !(request instanceof Request.Multi multi && multi.ops().isEmpty());
+    }
+
     /** {@return whether the reply reports a successful change} */
     boolean succeeded() {
         ReplyHeader answer = header;

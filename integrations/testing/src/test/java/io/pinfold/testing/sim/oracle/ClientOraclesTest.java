@@ -110,6 +110,21 @@ class ClientOraclesTest {
     }
 
     @Test
+    void emptyTransactionIsNoGap() {
+        Request empty = new Request.Multi(List.of());
+        harness.request(1, 1, empty);
+        harness.request(1, 2, InvariantHarness.create("/a"));
+        harness.commitRequest(1, 1, empty);
+        harness.commitRequest(1, 2, InvariantHarness.create("/a"));
+
+        harness.request(1, 3, InvariantHarness.create("/b"));
+        harness.request(1, 4, empty);
+        harness.request(1, 5, InvariantHarness.create("/c"));
+        InvariantHarness.assertViolates(
+                FifoClientOrder.class, () -> harness.commitRequest(1, 5, InvariantHarness.create("/c")));
+    }
+
+    @Test
     void lateChangeFromAnOldConnectionIsDetected() {
         harness.request(1, 1, InvariantHarness.create("/a"));
         harness.handshake(2, InvariantHarness.SESSION, harness.zxid);
