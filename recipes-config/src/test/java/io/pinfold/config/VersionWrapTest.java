@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,6 +70,10 @@ class VersionWrapTest {
     @Test
     void recipesWorkOnAServerThatDoesNotSkip() {
         try (ApacheZooKeeper server = ApacheZooKeeper.builder()
+                        .jars(Stream.of("zookeeper", "zookeeper-jute")
+                                .map(name -> Path.of("target/zookeeper-3.9", name + "-3.9.6.jar")
+                                        .toAbsolutePath())
+                                .toList())
                         .setting("dataDir", dir.resolve("old").toString())
                         .start();
                 PinfoldClient client = PinfoldClient.connect(server.connectString());
