@@ -92,8 +92,8 @@ public final class GrantFuture<T> extends PoolSafeFuture<T> {
     }
 
     @Override
-    public <U> CompletableFuture<U> newIncompleteFuture() {
-        return stage.needsDependents() ? new GrantFuture<>(this) : super.newIncompleteFuture();
+    protected <U> PoolSafeFuture<U> newStage() {
+        return stage.needsDependents() ? new GrantFuture<>(this) : super.newStage();
     }
 
     /** Stages of other futures, such as {@code other.thenCombine(this, ...)}, receive the grant through this method. */

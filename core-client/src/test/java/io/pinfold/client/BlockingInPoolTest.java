@@ -15,12 +15,13 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The waits of the client and its futures, in the threads of a {@link ForkJoinPool}. */
 @Timeout(60)
@@ -38,11 +39,16 @@ class BlockingInPoolTest {
         GRANT_GET_WITH_TIMEOUT(Wait::grant, event -> event.get(1, HOURS)),
         GRANT_JOIN(Wait::grant, CompletableFuture::join),
         STAGE_OF_GRANT(Wait::grant, event -> event.thenApply(grant -> grant).join()),
-        STAGE_OF_RECEIVED_GRANT(CompletableFuture::new, event -> {
-            CompletableFuture<String> grant = grant();
-            grant.complete("granted");
-            return grant.thenCompose(_ -> event).thenApply(result -> result).join();
-        }),
+        CHAIN_OF_STAGES(
+                Wait::grant,
+                event -> event.handle((grant, _) -> grant)
+                        .whenComplete((_, _) -> {})
+                        .exceptionally(_ -> "failed")
+                        .thenAccept(_ -> {})
+                        .thenRun(() -> {})
+                        .copy()
+                        .thenApply(_ -> event.getNow("missing"))
+                        .join()),
         CALL_JOIN(() -> new CallbackFuture<>(CallbackExecutor.DIRECT), CompletableFuture::join),
         BLOCKING_ON_STAGE_OF_CALL(
                 () -> new CallbackFuture<>(new SerialCallbackExecutor(Runnable::run)),
@@ -108,17 +114,26 @@ class BlockingInPoolTest {
         }
     }
 
+    static Stream<CompletableFuture<String>> callsAndAttempts() {
+        return Stream.of(
+                new CallbackFuture<>(CallbackExecutor.DIRECT),
+                new CallbackFuture<>(new SerialCallbackExecutor(Runnable::run)),
+                Wait.grant());
+    }
+
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void stageOfACallThatNeedsAFullPoolCompletes(boolean isDirect) throws Exception {
-        CompletableFuture<String> call =
-                new CallbackFuture<>(isDirect ? CallbackExecutor.DIRECT : new SerialCallbackExecutor(pool));
+    @MethodSource("callsAndAttempts")
+    void stageThatNeedsAFullPoolCompletes(CompletableFuture<String> call) throws Exception {
         call.complete("read");
         ForkJoinPool full = new ForkJoinPool(
                 1, ForkJoinPool.defaultForkJoinWorkerThreadFactory, null, false, 0, 1, 1, _ -> true, 1, MINUTES);
         try {
             CompletableFuture<String> result = CompletableFuture.supplyAsync(
-                    () -> call.thenApplyAsync(_ -> "done", full).join(), full);
+                    () -> call.thenApplyAsync(_ -> "do", full).join()
+                            + call.thenCompose(_ -> CompletableFuture.supplyAsync(() -> "ne", full))
+                                    .thenApply(part -> part)
+                                    .join(),
+                    full);
 
             assertEquals("done", result.get());
         } finally {
