@@ -6,6 +6,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Properties;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -22,10 +23,11 @@ final class DirectoryLock implements AutoCloseable {
     private static final long LOCKED_POSITION = 1 << 30;
 
     /**
-     * Begins the name of a system property for each directory that this process has locked: an application server loads these
-     * classes once for each application, and all of them have to know.
+     * The system property that lists the directories that this process has locked: an application server loads these classes
+     * once for each application, and all of them have to know. It is never removed, because a thread that is reading all
+     * properties through JMX, as Surefire does, would get null for it.
      */
-    private static final String LOCKED_HERE = "io.pinfold.locked.";
+    private static final String LOCKED_HERE = "io.pinfold.locked";
 
     /** Channels of files that this process had locked under another name, as when a directory was moved. */
     private static final Queue<FileChannel> NEVER_CLOSED = new ConcurrentLinkedQueue<>();
@@ -57,11 +59,25 @@ final class DirectoryLock implements AutoCloseable {
 
     /** {@return whether no other part of this process has the lock, so that this one may try} */
     private static boolean lockHere(Path real) {
-        return System.getProperties().putIfAbsent(LOCKED_HERE + real, "") == null;
+        Properties properties = System.getProperties();
+        synchronized (properties) {
+            String locked = properties.getProperty(LOCKED_HERE, "");
+            if (locked.contains(entry(real))) {
+                return false;
+            }
+            properties.setProperty(LOCKED_HERE, locked + entry(real));
+            return true;
+        }
     }
 
     private static void unlockHere(Path real) {
-        System.clearProperty(LOCKED_HERE + real);
+        System.getProperties()
+                .computeIfPresent(LOCKED_HERE, (_, locked) -> locked.toString().replace(entry(real), ""));
+    }
+
+    /** No real path contains two slashes in a row, so no entry is a part of another. */
+    private static String entry(Path real) {
+        return "[//" + real + "//]";
     }
 
     /** {@return whether this or another process has the lock} Changes nothing, so that the directory may be a copy without rights to write. */

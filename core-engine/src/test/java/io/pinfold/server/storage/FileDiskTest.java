@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -170,6 +171,16 @@ class FileDiskTest {
                 System.exit(REFUSED);
             }
         }
+    }
+
+    /** Surefire, like every caller of {@code RuntimeMXBean.getSystemProperties}, sees null for a property that is being removed. */
+    @Test
+    void closingRemovesNoSystemProperty() throws IOException {
+        Storage storage = Storage.open(new FileDisk(directory), SMALL);
+        Set<String> whileOpen = System.getProperties().stringPropertyNames();
+        storage.close();
+
+        assertTrue(System.getProperties().stringPropertyNames().containsAll(whileOpen));
     }
 
     @Test
