@@ -6,10 +6,11 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Properties;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,15 +60,13 @@ final class DirectoryLock implements AutoCloseable {
 
     /** {@return whether no other part of this process has the lock, so that this one may try} */
     private static boolean lockHere(Path real) {
-        Properties properties = System.getProperties();
-        synchronized (properties) {
-            String locked = properties.getProperty(LOCKED_HERE, "");
-            if (locked.contains(entry(real))) {
-                return false;
-            }
-            properties.setProperty(LOCKED_HERE, locked + entry(real));
-            return true;
-        }
+        AtomicBoolean isFree = new AtomicBoolean();
+        System.getProperties().compute(LOCKED_HERE, (_, value) -> {
+            String locked = Objects.toString(value, "");
+            isFree.set(!locked.contains(entry(real)));
+            return isFree.get() ? locked + entry(real) : locked;
+        });
+        return isFree.get();
     }
 
     private static void unlockHere(Path real) {
