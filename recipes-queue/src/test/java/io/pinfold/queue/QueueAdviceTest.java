@@ -9,9 +9,11 @@ import io.pinfold.testing.kit.SimulatedEnsemble;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Tag;
 
 /** The examples and recommendations of the manual in deployments, and while their work fails. */
@@ -109,6 +111,26 @@ class QueueAdviceTest {
         orders.put("now", PutOptions.DEFAULT.withKey("42"));
 
         assertEquals(Optional.empty(), orders.take(MINUTE));
+    }
+
+    @SimulatedTest(members = 1)
+    void crashRepeatsAllItemsThatWereClaimedAhead(SimulatedEnsemble ensemble, PinfoldClient client, PinfoldClient next)
+            throws Exception {
+        WorkQueue<String> orders = builder(client).build();
+        orders.putAll(Collections.nCopies(40, "42"));
+        List<Runnable> queued = new ArrayList<>();
+        Executor poolOfFour = queued::add;
+        orders.consume(32, poolOfFour, order -> track(order.item()));
+        ensemble.advance(MINUTE);
+        assertEquals(32, queued.size());
+
+        ensemble.faults().kill(client);
+        List<Integer> deliveries = new ArrayList<>();
+        builder(next).build().consume(1, order -> deliveries.add(order.count()));
+        ensemble.advance(MINUTE.multipliedBy(2));
+
+        assertEquals(32, Collections.frequency(deliveries, 2));
+        assertEquals(8, Collections.frequency(deliveries, 1));
     }
 
     @SimulatedTest(members = 1)
