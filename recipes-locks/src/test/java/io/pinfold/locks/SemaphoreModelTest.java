@@ -23,13 +23,7 @@ class SemaphoreModelTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "5, 3, SINGLE",
-        "4, 3, SINGLE PAIR OLD CURATOR",
-        "3, 2 3, SINGLE",
-        "3, 0 2, SINGLE",
-        "3, 1 2, SINGLE PAIR OLD"
-    })
+    @CsvSource({"5, 3, SINGLE", "4, 3, SINGLE PAIR CURATOR", "3, 2 3, SINGLE", "3, 0 2, SINGLE", "3, 1 2, SINGLE PAIR"})
     void everyInterleavingKeepsThePromises(int callers, String sizes, String kinds) {
         assertEquals(Optional.empty(), explore(callers, sizes, kinds, Defect.NONE));
     }

@@ -53,7 +53,7 @@ class SinglePermitsTest {
         assertTrue(second.fencingToken() > first.fencingToken());
     }
 
-    /** Curator and 1.2.0 name their nodes like a caller of several permits. */
+    /** Curator names its nodes like a caller of several permits. */
     @SimulatedTest
     void waiterOfAnotherKindIsNotPassed(PinfoldClient client) throws Exception {
         DistributedSemaphore semaphore = semaphore(client, 100);

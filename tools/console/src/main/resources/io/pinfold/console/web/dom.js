@@ -80,7 +80,7 @@ export const time = millis => new Date(millis).toLocaleTimeString(undefined, { h
 
 export const today = () => new Date(now()).toDateString();
 
-// A time, with its date unless that is today. Whoever keeps the text has to make it again on the next day.
+// A time, with its date unless that is today. A caller that keeps the text must format it again after midnight.
 export const when = millis => (new Date(millis).toDateString() === today() ? '' : new Date(millis).toLocaleDateString() + ' ') + time(millis).slice(0, 8);
 
 export const exactly = millis => when(millis) + time(millis).slice(8);
