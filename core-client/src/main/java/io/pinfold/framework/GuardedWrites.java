@@ -30,10 +30,13 @@ import java.util.concurrent.CompletableFuture;
 public final class GuardedWrites {
     private final RecipeClient client;
     private final Lease lease;
+    /** Completes the futures in order, so that a burst of slow stages occupies only one callback thread. */
+    private final SerialExecutor stages;
 
     private GuardedWrites(RecipeClient client, Lease lease) {
         this.client = client;
         this.lease = lease;
+        this.stages = new SerialExecutor(client.runtime().callbackExecutor());
     }
 
     /**
@@ -101,7 +104,7 @@ public final class GuardedWrites {
      */
     public List<OpResult> multi(Op... ops) {
         requireNonNull(ops, "ops");
-        return Waiting.forChange(() -> multiAsync(List.of(ops)), ops.length == 0 ? lease.path() : ops[0].path());
+        return Waiting.forChange(() -> sendAlone(List.of(ops)), ops.length == 0 ? lease.path() : ops[0].path());
     }
 
     /**
@@ -111,6 +114,15 @@ public final class GuardedWrites {
      * @return one result for each operation, on the client's callback executor; fails as {@link #multi} does
      */
     public CompletableFuture<List<OpResult>> multiAsync(List<Op> ops) {
+        return send(ops, stages);
+    }
+
+    /** A blocking call has an executor of its own, because its caller may be one of the stages. */
+    private CompletableFuture<List<OpResult>> sendAlone(List<Op> ops) {
+        return send(ops, new SerialExecutor(client.runtime().callbackExecutor()));
+    }
+
+    private CompletableFuture<List<OpResult>> send(List<Op> ops, SerialExecutor completions) {
         LeaseState state = lease.state();
         if (state == LeaseState.LOST || state == LeaseState.RELEASED) {
             return CompletableFuture.failedFuture(lost("is " + state));
@@ -119,8 +131,7 @@ public final class GuardedWrites {
         guarded.add(lease.checkOp());
         guarded.addAll(ops);
         CompletableFuture<List<OpResult>> answer = new CompletableFuture<>();
-        // Each call has an executor of its own, because a stage of its future may wait for the next call.
-        AsyncClient async = client.async(new SerialExecutor(client.runtime().callbackExecutor()));
+        AsyncClient async = client.async(completions);
         async.multi(guarded).whenComplete((results, failure) -> {
             if (results != null) {
                 answer.complete(results.subList(1, results.size()));
@@ -153,7 +164,7 @@ public final class GuardedWrites {
 
     private OpResult one(Op op, String path) {
         try {
-            return Waiting.forChange(() -> multiAsync(List.of(op)), path).get(0);
+            return Waiting.forChange(() -> sendAlone(List.of(op)), path).get(0);
         } catch (TransactionFailedException e) {
             throw PinfoldException.of(e.code(), path);
         }

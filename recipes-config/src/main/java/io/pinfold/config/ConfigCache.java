@@ -56,11 +56,17 @@ public final class ConfigCache implements AutoCloseable {
     private final RecipeClient client;
     private final KeyPaths keys;
     private final WatchedTree tree;
+    private final AsyncClient async;
+    /** Completes the callers' futures, because a stage may wait for another key, and so for {@code async}. */
+    private final SerialExecutor stages;
+
     private final AsyncCache<String, Look> cache;
 
     private ConfigCache(RecipeClient client, KeyPaths keys, long maxBytes) {
         this.client = client;
         this.keys = keys;
+        this.async = client.async(new SerialExecutor(client.runtime().callbackExecutor()));
+        this.stages = new SerialExecutor(client.runtime().callbackExecutor());
         this.cache = Caffeine.newBuilder()
                 .maximumWeight(maxBytes)
                 .<String, Look>weigher((path, look) -> look.weight())
@@ -148,7 +154,7 @@ public final class ConfigCache implements AutoCloseable {
         requireNonNull(codec, "codec");
         String path = keys.path(key);
         Codec<T> checked = BinaryNumberCodec.wrap(codec, client, path, BinaryNumberCodec.Use.SETTING);
-        return BlockingRead.await(() -> getAsync(key), path).map(entry -> checked.decode(entry.data()));
+        return BlockingRead.await(() -> read(key), path).map(entry -> checked.decode(entry.data()));
     }
 
     /**
@@ -160,6 +166,11 @@ public final class ConfigCache implements AutoCloseable {
      * @throws io.pinfold.BadArgumentsException if the key is not valid
      */
     public CompletableFuture<Optional<ConfigEntry>> getAsync(String key) {
+        CompletableFuture<Optional<ConfigEntry>> read = read(key);
+        return read.isDone() ? read : Failures.unwrapped(read.whenCompleteAsync((_, _) -> {}, stages));
+    }
+
+    private CompletableFuture<Optional<ConfigEntry>> read(String key) {
         String path = keys.path(key);
         return tree.isKnown()
                 ? readEntry(key, path)
@@ -228,7 +239,8 @@ public final class ConfigCache implements AutoCloseable {
         if (expected.isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        CompletableFuture<Look> read = cache.get(path, (missing, _) -> look(missing));
+        CompletableFuture<Look> read =
+                cache.get(path, (missing, _) -> async.get(missing, null).handle(Look::new));
         return Failures.unwrapped(read.thenCompose(look -> {
             Node node = look.node();
             if (node != null && node.stat().mzxid() >= expected.get().stat().mzxid()) {
@@ -237,12 +249,6 @@ public final class ConfigCache implements AutoCloseable {
             cache.asMap().remove(path, read);
             return node == null ? look.without() : readEntry(key, path);
         }));
-    }
-
-    /** Each read has an executor of its own, because a caller's stage may wait for another key. */
-    private CompletableFuture<Look> look(String path) {
-        AsyncClient async = client.async(new SerialExecutor(client.runtime().callbackExecutor()));
-        return async.get(path, null).handle(Look::new);
     }
 
     /** The result of a read. A failure is also a value, because Caffeine logs failed futures as errors. Immutable. */

@@ -158,6 +158,34 @@ class PublicFuturesTest {
         check(() -> limiter.decideAsync(1, LONG), limiter::acquire);
     }
 
+    /** A burst of slow stages would otherwise fill the callback threads, and delay the notice of a lost lease. */
+    @Test
+    void stagesOfOneObjectRunInOrderAndOneAtATime() throws Exception {
+        ConfigTree.at(client, "/many").publish(Map.of("1", new byte[1], "2", new byte[1], "3", new byte[1]));
+        ConfigCache cache = ConfigCache.bounded(client, "/many", 1 << 20);
+        cache.ready().get();
+        GuardedWrites writes =
+                GuardedWrites.under(client, DistributedLock.at(client, "/lock").acquire());
+        List<Op> ops = List.of(Op.check("/many"));
+
+        checkOrder(() -> cache.getAsync("1"), () -> cache.getAsync("2"), () -> cache.get("3", Codec.BYTES));
+        checkOrder(() -> writes.multiAsync(ops), () -> writes.multiAsync(ops), () -> writes.multi(Op.check("/many")));
+    }
+
+    private void checkOrder(Supplier<CompletableFuture<?>> first, Supplier<CompletableFuture<?>> second, Probe later) {
+        gate = new CompletableFuture<>();
+        CompletableFuture<?> earlier = first.get();
+        CompletableFuture<?> next = second.get();
+        CompletableFuture<Void> stage = stage(earlier, () -> {
+            later.call();
+            assertThat(next).isNotDone();
+        });
+        gate.complete(null);
+
+        assertThat(stage).succeedsWithin(LONG);
+        assertThat(next).succeedsWithin(LONG);
+    }
+
     @Test
     void job() throws Exception {
         JobGuard job =
