@@ -32,7 +32,10 @@ final class FollowedValues {
     private final Set<Entry> open = Collections.synchronizedSet(new LinkedHashSet<>());
     private final Set<ConfigValue<?>> withListeners = ConcurrentHashMap.newKeySet();
     private final KeptValues plain = new KeptValues();
-    /** A mapped value can refuse data that its source accepts, so it may have other last valid data. */
+    /**
+     * A mapped value can refuse data that its source accepts, so it may have other last valid data. Only its state is kept, because its
+     * function may belong to a single request.
+     */
     private final KeptValues mapped = new KeptValues();
 
     private final AtomicBoolean followsDeletions = new AtomicBoolean();
@@ -75,7 +78,10 @@ final class FollowedValues {
         collected().forEach(this::discard);
         Entry entry = new Entry(value, cleanup);
         open.add(entry);
-        locked(() -> keptLike(value).add(value));
+        if (!value.isMapped()) {
+            locked(() -> plain.add(value));
+        }
+        review(value);
         return entry;
     }
 
@@ -91,9 +97,20 @@ final class FollowedValues {
         }
     }
 
-    /** Applies the limit for missing keys to a value that has taken a snapshot. */
+    /** Notes the state of a value that has taken a snapshot. */
     void review(ConfigValue<?> value) {
-        locked(() -> keptLike(value).review(value));
+        if (value.isMapped()) {
+            followDeletions();
+            locked(() -> mapped.remember(value));
+        } else {
+            locked(() -> plain.review(value));
+        }
+    }
+
+    private void followDeletions() {
+        if (followsDeletions.compareAndSet(false, true)) {
+            var _ = snapshots.apply(this::forgetDeletedKeys); // The subscription ends with the tree.
+        }
     }
 
     private KeptValues keptLike(ConfigValue<?> value) {
@@ -126,9 +143,7 @@ final class FollowedValues {
 
     void close(Entry entry, ConfigValue<?> value) {
         entry.changes.close();
-        if (followsDeletions.compareAndSet(false, true)) {
-            var _ = snapshots.apply(this::forgetDeletedKeys); // The subscription ends with the tree.
-        }
+        followDeletions();
         locked(() -> keptLike(value).close(value));
         if (value.problem().isPresent()) {
             closedWithProblem.put(value.key(), value);

@@ -39,7 +39,6 @@ final class KeptValues {
 
     void add(ConfigValue<?> value) {
         firstOfKey.putIfAbsent(value.key(), value);
-        review(value);
     }
 
     /** Applies the limit for missing keys to a value that has taken a snapshot. */
@@ -52,6 +51,12 @@ final class KeptValues {
     }
 
     void close(ConfigValue<?> value) {
+        remember(value);
+        release(value);
+    }
+
+    /** Keeps the state of a value, but not the value. */
+    void remember(ConfigValue<?> value) {
         ConfigEntry seen = value.seen();
         LastValid lastValid = value.lastValid();
         if (seen != null && !(lastValid instanceof LastValid.Unknown)) {
@@ -60,7 +65,6 @@ final class KeptValues {
                 lastClosed.pollFirstEntry();
             }
         }
-        release(value);
     }
 
     void forgetDeletedKeys(ConfigSnapshot snapshot) {

@@ -115,6 +115,24 @@ class UnknownValueTest {
 
     @Tag("slow")
     @SimulatedTest(members = 1)
+    void treeKeepsTheDataOfADroppedMappingButNotItsResult(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        publish(ensemble, "P365D");
+        ConfigTree tree = ready(client);
+        ConfigValue<String> text = tree.value(KEY, Codec.TEXT, "P30D");
+        WeakReference<String> result = new WeakReference<>(
+                text.map(days -> "keep " + Period.parse(days)).get());
+        ensemble.advance(REST);
+        System.gc();
+        assertNull(result.get());
+
+        publish(ensemble, "400d");
+        assertEquals(List.of(), tree.refusals());
+        assertEquals(Period.ofDays(365), text.map(Period::parse).get());
+    }
+
+    @Tag("slow")
+    @SimulatedTest(members = 1)
     void treeForgetsTheDataOfADeletedKey(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         publish(ensemble, "365");
         ConfigTree tree = ready(client);
