@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -63,7 +64,7 @@ final class LeasedCommandRunner {
             return run(new Child(options.command(), environment(path, lease, more), mark, guard), lease, over);
         } catch (IOException e) {
             err.println("pinfold: " + e.getMessage());
-            return new Outcome(isMissing(options.command().getFirst()) ? NOT_FOUND : NOT_EXECUTABLE, false);
+            return new Outcome(isNotExecutable(options.command().getFirst()) ? NOT_EXECUTABLE : NOT_FOUND, false);
         } finally {
             news.close();
         }
@@ -103,14 +104,19 @@ final class LeasedCommandRunner {
         }
     }
 
-    /** Looks for the program as a shell does. Java reports why a start failed only in a message, which changes between releases. */
-    private static boolean isMissing(String program) {
-        if (program.contains(File.separator)) {
-            return !new File(program).exists();
-        }
-        String directories = System.getenv().getOrDefault("PATH", "");
-        return Stream.of(directories.split(File.pathSeparator, -1))
-                .noneMatch(directory -> new File(directory.isEmpty() ? "." : directory, program).isFile());
+    /**
+     * Looks for the program as a shell does. Java reports why a start failed only in a message, which changes between releases. If an
+     * executable file does not start, its interpreter is missing, which counts as not found.
+     */
+    private static boolean isNotExecutable(String program) {
+        List<File> files = program.contains(File.separator)
+                ? List.of(new File(program))
+                : Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
+                        .map(directory -> new File(directory.isEmpty() ? "." : directory, program))
+                        .filter(File::isFile)
+                        .toList();
+        return files.stream().anyMatch(File::exists)
+                && files.stream().noneMatch(file -> file.isFile() && file.canExecute());
     }
 
     private Duration grace() {

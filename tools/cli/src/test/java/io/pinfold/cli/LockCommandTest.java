@@ -238,6 +238,10 @@ class LockCommandTest extends CommandScene {
         assertEquals(127, lock("/locks/none", "--", file("absent").toString()).exitCode());
         assertEquals(127, lock("/locks/none", "--", "no-such-command-anywhere").exitCode());
         assertEquals(126, lock("/locks/none", "--", dir.toString()).exitCode());
+        Path withoutInterpreter = Files.writeString(file("script"), "#!/no/such/shell\n");
+        assertTrue(withoutInterpreter.toFile().setExecutable(true));
+        assertEquals(
+                127, lock("/locks/none", "--", withoutInterpreter.toString()).exitCode());
         assertTrue(lockAt("/locks/none").inspect().isFree());
         try (ClosedPort nowhere = new ClosedPort()) {
             assertEquals(
