@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.ErrorCode;
+import io.pinfold.OutcomeUnknownException;
 import io.pinfold.ServerException;
 import io.pinfold.SessionExpiredException;
 import io.pinfold.client.PinfoldClient;
@@ -143,7 +144,7 @@ class ReadOnlyModeTest {
                         .sessionTimeout(Duration.ofSeconds(1))
                         .readOnly(true)
                         .build()) {
-            client.create("/a", "x".getBytes(UTF_8));
+            awaitWrite(client, "x");
             Session session = client.session();
             BlockingQueue<SessionState> states = new LinkedBlockingQueue<>();
             client.addSessionListener((told, state) -> states.add(state));
@@ -151,15 +152,24 @@ class ReadOnlyModeTest {
             ensemble.kill(3);
             await(states, SessionState.READ_ONLY);
 
-            assertArrayEquals("x".getBytes(UTF_8), client.get("/a").data());
-            ServerException refused = assertThrows(ServerException.class, () -> client.delete("/a"));
+            assertArrayEquals("x".getBytes(UTF_8), client.get("/").data());
+            ServerException refused = assertThrows(ServerException.class, () -> client.create("/a", new byte[0]));
             assertEquals(ErrorCode.NOT_READ_ONLY, refused.code());
             Awaitility.await().atMost(LONG).until(() -> session.remaining().isZero());
 
             ensemble.restart(2);
             await(states, SessionState.CONNECTED);
-            client.delete("/a");
+            awaitWrite(client, "y");
+            assertArrayEquals("y".getBytes(UTF_8), client.get("/").data());
         }
+    }
+
+    /** With such short timeouts, a pause of the machine can break the connection during a write. */
+    private static void awaitWrite(PinfoldClient client, String text) {
+        Awaitility.await()
+                .atMost(LONG)
+                .ignoreException(OutcomeUnknownException.class)
+                .untilAsserted(() -> client.set("/", text.getBytes(UTF_8)));
     }
 
     private static String ask(Ensemble ensemble, int member, String word) throws IOException {
