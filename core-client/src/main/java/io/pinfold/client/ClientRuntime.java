@@ -35,6 +35,15 @@ public interface ClientRuntime {
     Executor callbackExecutor();
 
     /**
+     * {@return the executor that completes the futures of single calls} Thousands of them may have slow stages, which must not delay
+     * the notice of a lost lease on the callback executor. If the application has
+     * {@linkplain ClientBuilder#callbacks set an executor}, this is that one.
+     */
+    default Executor resultExecutor() {
+        return callbackExecutor();
+    }
+
+    /**
      * {@return the executor for work that is expected to block, such as a queue's handlers} It starts each task at once, so the
      * recipe must limit their number. If the application has {@linkplain ClientBuilder#callbacks set an executor}, this is that one.
      */

@@ -122,7 +122,8 @@ final class DerivedLease extends ForwardingLease {
     @Override
     public CompletableFuture<Void> closeAsync() {
         close();
-        return gone.thenRunAsync(() -> {}, callbacks); // it may complete during the recipe's own steps
+        // It may complete during the recipe's own steps.
+        return gone.thenRunAsync(() -> {}, new SerialExecutor(runtime.resultExecutor()));
     }
 
     @Override

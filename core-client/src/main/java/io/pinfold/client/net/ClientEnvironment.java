@@ -48,6 +48,11 @@ public interface ClientEnvironment {
     /** {@return the executor for users' code, which may block} */
     Executor callbacks();
 
+    /** {@return the executor that completes the futures of recipes' calls} */
+    default Executor results() {
+        return callbacks();
+    }
+
     /** {@return the executor for users' code that is expected to block} */
     default Executor workers() {
         return callbacks();
