@@ -160,6 +160,7 @@ final class Comparison implements AutoCloseable {
             return "";
         } catch (TimeoutException e) {
             task.cancel(true);
+            thread.join(options.limit()); // closing thousands of contenders would slow down the next pair
             return "did not end within " + options.limit().toSeconds() + " s";
         } catch (ExecutionException e) {
             return "failed: " + e.getCause();
