@@ -35,12 +35,12 @@ public interface ClientRuntime {
     Executor callbackExecutor();
 
     /**
-     * {@return the executor that completes the futures of single calls} Thousands of them may have slow stages, which must not delay
-     * the notice of a lost lease on the callback executor. If the application has
-     * {@linkplain ClientBuilder#callbacks set an executor}, this is that one.
+     * {@return the runtime for the steps that tell a holder of its loss} Its callbacks and timers have threads of their own, so they do
+     * not wait behind thousands of slow stages. If the application has {@linkplain ClientBuilder#callbacks set an executor}, they use
+     * that one.
      */
-    default Executor resultExecutor() {
-        return callbackExecutor();
+    default ClientRuntime forLosses() {
+        return this;
     }
 
     /**

@@ -14,23 +14,29 @@ final class WatchedExecutor implements Executor {
     static final Duration MAX_TASK_TIME = Duration.ofMinutes(1);
 
     private final Executor threads;
-    private final Set<Watched> unfinished = ConcurrentHashMap.newKeySet();
+    private final Set<Watched> unfinished;
 
     WatchedExecutor(Executor threads) {
-        this.threads = threads;
+        this(threads, ConcurrentHashMap.newKeySet());
     }
 
-    @Override
-    public void execute(Runnable task) {
-        executeOn(threads, task);
+    private WatchedExecutor(Executor threads, Set<Watched> unfinished) {
+        this.threads = threads;
+        this.unfinished = unfinished;
+    }
+
+    /** {@return an executor with other threads, whose blocked tasks this one finds too} */
+    WatchedExecutor on(Executor otherThreads) {
+        return new WatchedExecutor(otherThreads, unfinished);
     }
 
     /** Allocates only in the submitting thread, which can recover from a lack of memory. */
-    void executeOn(Executor executor, Runnable task) {
+    @Override
+    public void execute(Runnable task) {
         Watched watched = new Watched(task);
         unfinished.add(watched);
         try {
-            executor.execute(watched);
+            threads.execute(watched);
         } catch (RuntimeException refused) {
             unfinished.remove(watched);
             throw refused;

@@ -59,7 +59,7 @@ public final class OwnedNode implements AutoCloseable {
         this.path = builder.path;
         this.executor = new SerialExecutor(client.runtime().callbackExecutor());
         this.listeners = new Listeners<>(executor, client.runtime().callbackExecutor());
-        this.answers = SerialExecutor.forEach(client.runtime().resultExecutor());
+        this.answers = SerialExecutor.forEach(client.runtime().callbackExecutor());
         CreateOptions options =
                 CreateOptions.of(CreateMode.EPHEMERAL).withAcl(builder.acl).withParents();
         this.maintainer = new EphemeralNodeMaintainer(

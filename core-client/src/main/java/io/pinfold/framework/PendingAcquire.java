@@ -283,7 +283,7 @@ public final class PendingAcquire<T> {
     }
 
     /**
-     * {@return a future of the result; completes on the client's result executor} Cancelling or completing it
+     * {@return a future of the result; completes on the client's callback executor} Cancelling or completing it
      * withdraws the attempt. A grant is released if all dependent stages have timed out or were cancelled.
      *
      * @param map converts the result
@@ -294,7 +294,7 @@ public final class PendingAcquire<T> {
         GrantFuture<R> future = new GrantFuture<>(result -> abandon());
         // A serial executor runs tasks even after the user has shut down the callback executor, so the result is never
         // lost. It is created late because there may be thousands of waiting callers.
-        outcome.whenComplete((granted, failure) -> new SerialExecutor(runtime.resultExecutor()).execute(() -> {
+        outcome.whenComplete((granted, failure) -> new SerialExecutor(runtime.callbackExecutor()).execute(() -> {
             if (failure != null) {
                 future.completeExceptionally(Failures.innermost(failure));
             } else if (future.isDone() || !answer(future, granted, map)) {

@@ -122,8 +122,7 @@ final class DerivedLease extends ForwardingLease {
     @Override
     public CompletableFuture<Void> closeAsync() {
         close();
-        // It may complete during the recipe's own steps.
-        return gone.thenRunAsync(() -> {}, new SerialExecutor(runtime.resultExecutor()));
+        return gone.thenRunAsync(() -> {}, callbacks); // it may complete during the recipe's own steps
     }
 
     @Override
@@ -142,7 +141,7 @@ final class DerivedLease extends ForwardingLease {
         } else {
             giveBack(); // the znode or its session has ended
         }
-        callbacks.execute(() -> lost.settle(why));
+        new SerialExecutor(runtime.forLosses().callbackExecutor()).execute(() -> lost.settle(why));
     }
 
     private void giveBack() {

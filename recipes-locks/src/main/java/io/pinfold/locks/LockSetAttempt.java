@@ -63,7 +63,8 @@ final class LockSetAttempt {
             ask(lock.getKey(), lock.getValue());
         } else {
             over = true;
-            pending.grant(new LeaseSet(taken, SerialExecutor.forEach(runtime.callbackExecutor())));
+            pending.grant(new LeaseSet(
+                    taken, SerialExecutor.forEach(runtime.forLosses().callbackExecutor())));
         }
     }
 

@@ -90,7 +90,7 @@ final class LockedWork {
             Acquirable<L> lock, Computation<? super L, ? extends CompletionStage<T>, ?> code) {
         ClientRuntime runtime = runtimeOf(lock);
         LeaseRunner runner = new LeaseRunner(runtime).inOtherThreads().interruptOnLoss(true);
-        Executor callbacks = runtime == null ? Runnable::run : SerialExecutor.forEach(runtime.resultExecutor());
+        Executor callbacks = runtime == null ? Runnable::run : SerialExecutor.forEach(runtime.callbackExecutor());
         // This is no PoolSafeFuture, because the code's stage may need the pool whose threads all wait for such
         // results.
         CompletableFuture<T> result = new CompletableFuture<>();

@@ -48,8 +48,8 @@ public interface ClientEnvironment {
     /** {@return the executor for users' code, which may block} */
     Executor callbacks();
 
-    /** {@return the executor that completes the futures of recipes' calls} */
-    default Executor results() {
+    /** {@return the executor for the callbacks that tell of a lost lease} */
+    default Executor lossCallbacks() {
         return callbacks();
     }
 

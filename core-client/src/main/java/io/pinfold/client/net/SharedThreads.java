@@ -10,7 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that all clients of a class loader share: one loop, and threads for callbacks, results and workers. All are daemons.
+ * The threads that all clients of a class loader share: one loop, and threads for callbacks, losses and workers. All are daemons.
  * Idle ones end with the last client, because a container may then unload their classes. Thread-safe by a lock.
  */
 final class SharedThreads {
@@ -27,7 +27,7 @@ final class SharedThreads {
             new ScheduledThreadPoolExecutor(1, tracker.factory("pinfold-client-timer"));
 
     private final CallbackThreads callbacks = new CallbackThreads(timer, tracker.factory("pinfold-client-callback"));
-    private final CallbackThreads results = new CallbackThreads(timer, tracker.factory("pinfold-client-callback"));
+    private final CallbackThreads losses = new CallbackThreads(timer, tracker.factory("pinfold-client-callback-loss"));
     private final ThreadPoolExecutor workers = new ThreadPoolExecutor(
             0,
             Integer.MAX_VALUE,
@@ -82,7 +82,7 @@ final class SharedThreads {
         timer.setKeepAliveTime(nanos, TimeUnit.NANOSECONDS);
         workers.setKeepAliveTime(nanos, TimeUnit.NANOSECONDS);
         callbacks.setIdleTime(nanos);
-        results.setIdleTime(nanos);
+        losses.setIdleTime(nanos);
     }
 
     /** {@return the loop; call {@link #releaseLoop} once for each call of this method} */
@@ -120,7 +120,7 @@ final class SharedThreads {
                 ending != null && System.nanoTime() - begun < MAX_WAIT_NANOS;
                 ending = findEnding(begun)) {
             // The timer's thread would stay for a check that has nothing to find.
-            if (!callbacks.hasWaitingTasks() && !results.hasWaitingTasks()) {
+            if (!callbacks.hasWaitingTasks() && !losses.hasWaitingTasks()) {
                 timer.getQueue().stream().filter(timer::remove).forEach(Runnable::run);
             }
             ending.join(1);
@@ -172,15 +172,15 @@ final class SharedThreads {
         return task -> callbacks.execute(tracker.timed(task));
     }
 
-    /** {@return the executor for users' stages, which may occupy all of its threads} */
-    Executor resultThreads() {
-        return task -> results.execute(tracker.timed(task));
+    /** {@return the executor for the callbacks that tell of a lost lease} */
+    Executor lossThreads() {
+        return task -> losses.execute(tracker.timed(task));
     }
 
     /** Runs the callbacks for which no thread could be started. */
     void runWaitingCallbacks() {
+        losses.runWaiting();
         callbacks.runWaiting();
-        results.runWaiting();
     }
 
     /** {@return a factory for a pool that its client shuts down when it is closed} */
