@@ -35,15 +35,6 @@ public interface ClientRuntime {
     Executor callbackExecutor();
 
     /**
-     * {@return the runtime for the steps that tell a holder of its loss} Its callbacks and timers have threads of their own, so they do
-     * not wait behind thousands of slow stages. If the application has {@linkplain ClientBuilder#callbacks set an executor}, they use
-     * that one.
-     */
-    default ClientRuntime forLosses() {
-        return this;
-    }
-
-    /**
      * {@return the executor for work that is expected to block, such as a queue's handlers} It starts each task at once, so the
      * recipe must limit their number. If the application has {@linkplain ClientBuilder#callbacks set an executor}, this is that one.
      */

@@ -14,20 +14,10 @@ final class WatchedExecutor implements Executor {
     static final Duration MAX_TASK_TIME = Duration.ofMinutes(1);
 
     private final Executor threads;
-    private final Set<Watched> unfinished;
+    private final Set<Watched> unfinished = ConcurrentHashMap.newKeySet();
 
     WatchedExecutor(Executor threads) {
-        this(threads, ConcurrentHashMap.newKeySet());
-    }
-
-    private WatchedExecutor(Executor threads, Set<Watched> unfinished) {
         this.threads = threads;
-        this.unfinished = unfinished;
-    }
-
-    /** {@return an executor with other threads, whose blocked tasks this one finds too} */
-    WatchedExecutor on(Executor otherThreads) {
-        return new WatchedExecutor(otherThreads, unfinished);
     }
 
     /** Allocates only in the submitting thread, which can recover from a lack of memory. */

@@ -40,7 +40,6 @@ final class ElectedLeadership extends ForwardingLease implements Leadership {
     private final SerialExecutor executor;
 
     private final Executor callbacks;
-    private final Executor notices;
     private final LeaderZnode znode;
     private final AtomicReference<@Nullable TermEnd> end = new AtomicReference<>();
     private final SharedFuture<TermEnd> ended = new SharedFuture<>();
@@ -57,7 +56,6 @@ final class ElectedLeadership extends ForwardingLease implements Leadership {
         this.begunNanos = client.runtime().nanoTime();
         this.executor = new SerialExecutor(client.runtime().callbackExecutor());
         this.callbacks = SerialExecutor.forEach(client.runtime().callbackExecutor());
-        this.notices = SerialExecutor.forEach(client.runtime().forLosses().callbackExecutor());
         this.znode = new LeaderZnode(settings.layout(), lease, settings.candidateData(), client, executor);
     }
 
@@ -73,7 +71,7 @@ final class ElectedLeadership extends ForwardingLease implements Leadership {
     private void watch() {
         SharedFuture.beforeCallers(lease.lost(), why -> {
             end(reasonOf(why));
-            notices.execute(() -> lost.settle(why));
+            callbacks.execute(() -> lost.settle(why));
         });
         if (settings.revokeOn() == LeaseState.UNCERTAIN) {
             watches.add(client.addSessionListener(
@@ -82,7 +80,7 @@ final class ElectedLeadership extends ForwardingLease implements Leadership {
                             end(Reason.UNCERTAIN);
                         }
                     },
-                    new SerialExecutor(client.runtime().forLosses().callbackExecutor())));
+                    new SerialExecutor(client.runtime().callbackExecutor())));
             if (lease.state() == LeaseState.UNCERTAIN) {
                 end(Reason.UNCERTAIN);
             }
@@ -111,7 +109,7 @@ final class ElectedLeadership extends ForwardingLease implements Leadership {
             if (FlightRecording.isActive()) {
                 TermEvent.tell(lease.path(), now);
             }
-            notices.execute(() -> endedStages.execute(() -> ended.settle(now)));
+            callbacks.execute(() -> endedStages.execute(() -> ended.settle(now)));
             callbacks.execute(() -> settings.termListener().accept(now));
             if (reason == Reason.UNHEALTHY || reason == Reason.UNCERTAIN) { // the lease goes on, and would not tell
                 reportLoss(LeaseLost.Reason.TIME_RAN_OUT);
@@ -122,7 +120,7 @@ final class ElectedLeadership extends ForwardingLease implements Leadership {
     }
 
     private void reportLoss(LeaseLost.Reason reason) {
-        notices.execute(() -> lost.settle(new LeaseLost(path(), term(), reason)));
+        callbacks.execute(() -> lost.settle(new LeaseLost(path(), term(), reason)));
     }
 
     /** The stages that depend on {@link #ended()} count as code of this work, because its end depends on them. */

@@ -141,7 +141,7 @@ final class DerivedLease extends ForwardingLease {
         } else {
             giveBack(); // the znode or its session has ended
         }
-        new SerialExecutor(runtime.forLosses().callbackExecutor()).execute(() -> lost.settle(why));
+        callbacks.execute(() -> lost.settle(why));
     }
 
     private void giveBack() {

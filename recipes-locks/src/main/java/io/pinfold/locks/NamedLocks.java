@@ -265,7 +265,7 @@ public final class NamedLocks {
         }
         try {
             work.run(LeaseSet.view(
-                    leases, SerialExecutor.forEach(client.runtime().forLosses().callbackExecutor())));
+                    leases, SerialExecutor.forEach(client.runtime().callbackExecutor())));
         } finally {
             leases.values().stream().filter(BorrowedLease.class::isInstance).forEach(Lease::close);
         }

@@ -48,11 +48,6 @@ public interface ClientEnvironment {
     /** {@return the executor for users' code, which may block} */
     Executor callbacks();
 
-    /** {@return the executor for the callbacks that tell of a lost lease} */
-    default Executor lossCallbacks() {
-        return callbacks();
-    }
-
     /** {@return the executor for users' code that is expected to block} */
     default Executor workers() {
         return callbacks();

@@ -10,7 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that all clients of a class loader share: one loop, and threads for callbacks, losses and workers. All are daemons.
+ * The threads that all clients of a class loader share: one loop, and threads for callbacks and workers. All are daemons.
  * Idle ones end with the last client, because a container may then unload their classes. Thread-safe by a lock.
  */
 final class SharedThreads {
@@ -27,7 +27,6 @@ final class SharedThreads {
             new ScheduledThreadPoolExecutor(1, tracker.factory("pinfold-client-timer"));
 
     private final CallbackThreads callbacks = new CallbackThreads(timer, tracker.factory("pinfold-client-callback"));
-    private final CallbackThreads losses = new CallbackThreads(timer, tracker.factory("pinfold-client-callback-loss"));
     private final ThreadPoolExecutor workers = new ThreadPoolExecutor(
             0,
             Integer.MAX_VALUE,
@@ -82,7 +81,6 @@ final class SharedThreads {
         timer.setKeepAliveTime(nanos, TimeUnit.NANOSECONDS);
         workers.setKeepAliveTime(nanos, TimeUnit.NANOSECONDS);
         callbacks.setIdleTime(nanos);
-        losses.setIdleTime(nanos);
     }
 
     /** {@return the loop; call {@link #releaseLoop} once for each call of this method} */
@@ -119,8 +117,7 @@ final class SharedThreads {
         for (Thread ending = findEnding(begun);
                 ending != null && System.nanoTime() - begun < MAX_WAIT_NANOS;
                 ending = findEnding(begun)) {
-            // The timer's thread would stay for a check that has nothing to find.
-            if (!callbacks.hasWaitingTasks() && !losses.hasWaitingTasks()) {
+            if (!callbacks.hasWaitingTasks()) { // the timer's thread would stay for a check that has nothing to find
                 timer.getQueue().stream().filter(timer::remove).forEach(Runnable::run);
             }
             ending.join(1);
@@ -172,14 +169,8 @@ final class SharedThreads {
         return task -> callbacks.execute(tracker.timed(task));
     }
 
-    /** {@return the executor for the callbacks that tell of a lost lease} */
-    Executor lossThreads() {
-        return task -> losses.execute(tracker.timed(task));
-    }
-
     /** Runs the callbacks for which no thread could be started. */
     void runWaitingCallbacks() {
-        losses.runWaiting();
         callbacks.runWaiting();
     }
 
