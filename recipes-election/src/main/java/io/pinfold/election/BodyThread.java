@@ -31,6 +31,8 @@ final class BodyThread {
     private volatile CompletableFuture<Void> more = new CompletableFuture<>();
 
     private volatile boolean gone;
+    /** Whether another thread has interrupted this one. The body may have caught that, and returned before it was known. */
+    private volatile boolean wasInterrupted;
 
     BodyThread(LeaderBody body) {
         this.body = body;
@@ -61,10 +63,18 @@ final class BodyThread {
         more.complete(null);
     }
 
+    private void interrupted() {
+        wasInterrupted = true;
+        more.complete(null);
+    }
+
     /** The thread checks for terms after it has replaced the future, and before it waits, so it misses none. */
     private Optional<Term> take() throws InterruptedException {
         while (true) {
             Blocking.failIfInterrupted();
+            if (wasInterrupted) {
+                throw new InterruptedException();
+            }
             Optional<Term> next = terms.poll();
             if (next != null) {
                 return next;
@@ -81,8 +91,15 @@ final class BodyThread {
     /** Runs the bodies until there are no more terms; called by the thread itself. */
     void serve(ElectionRun run) throws InterruptedException {
         try {
-            for (Optional<Term> next = take(); next.isPresent(); next = take()) {
-                perform(run, next.get());
+            Optional<Term> next = take();
+            while (next.isPresent()) {
+                Runnable endReports = InterruptOrigin.report(this::interrupted);
+                try {
+                    perform(run, next.get());
+                    next = take();
+                } finally {
+                    endReports.run();
+                }
             }
         } catch (InterruptedException e) {
             run.stop(Reason.INTERRUPTED);

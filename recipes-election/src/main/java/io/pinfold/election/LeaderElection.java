@@ -196,6 +196,8 @@ public final class LeaderElection implements AutoCloseable {
      * even if it came while the body cleaned up, or if the body caught it. Only after the body has used an interruptible
      * channel, such as a {@code FileChannel}, must it restore the interrupt flag or throw the {@link InterruptedException};
      * and if its term was over as well, throw it. {@link #close()} always ends the run.
+     * It should always do so: the JDK reports an interrupt only after it has woken the thread, so a body that swallows
+     * one and returns at once may be called for one more term.
      *
      * @param body the work of the leader
      * @throws InterruptedException if another thread interrupts this one; the candidate has resigned

@@ -1,10 +1,14 @@
 package io.pinfold.internal.lease;
 
+import static java.util.Objects.requireNonNull;
+
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.spi.AbstractSelectableChannel;
 import java.nio.channels.spi.AbstractSelector;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +32,7 @@ public final class InterruptOrigin extends AbstractSelector {
 
     private final AtomicInteger noticed = new AtomicInteger();
     private final AtomicInteger watches = new AtomicInteger();
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     private InterruptOrigin() {
         super(null);
@@ -57,6 +62,23 @@ public final class InterruptOrigin extends AbstractSelector {
         };
     }
 
+    /**
+     * Reports the interrupts of the calling thread from now on. The JDK wakes the thread first, so a report can arrive after the thread has
+     * caught the exception and ended an inner watch.
+     *
+     * @param listener runs in the thread that interrupts, and must not block
+     * @return ends the reports; call it once
+     */
+    public static Runnable report(Runnable listener) {
+        BooleanSupplier watch = watch();
+        InterruptOrigin origin = requireNonNull(WATCHING.get());
+        origin.listeners.add(listener);
+        return () -> {
+            origin.listeners.remove(listener);
+            var _ = watch.getAsBoolean();
+        };
+    }
+
     /** Interrupts a thread because a lease has ended, which no watch notices. */
     static void interrupt(Thread thread) {
         SENDING.set(true);
@@ -72,6 +94,7 @@ public final class InterruptOrigin extends AbstractSelector {
     public Selector wakeup() {
         if (SENDING.get() == null) {
             noticed.incrementAndGet();
+            listeners.forEach(Runnable::run);
         }
         return this;
     }
