@@ -193,11 +193,10 @@ public final class LeaderElection implements AutoCloseable {
      * again.
      *
      * <p>An interrupt by another thread, as by {@code ExecutorService.shutdownNow()}, ends the run when the body has returned,
-     * even if it came while the body cleaned up, or if the body caught it. Only after the body has used an interruptible
-     * channel, such as a {@code FileChannel}, must it restore the interrupt flag or throw the {@link InterruptedException};
-     * and if its term was over as well, throw it. {@link #close()} always ends the run.
-     * It should always do so: the JDK reports an interrupt only after it has woken the thread, so a body that swallows
-     * one and returns at once may be called for one more term.
+     * even if it came while the body cleaned up. A body that catches the {@link InterruptedException} should throw it again
+     * or restore the interrupt flag. Otherwise, it may be called for one more term, because the JDK reports an interrupt
+     * only after it has woken the thread. After the body has used an interruptible channel, such as a {@code FileChannel},
+     * the JDK reports none, and if the term was over as well, only the exception ends the run. {@link #close()} always ends it.
      *
      * @param body the work of the leader
      * @throws InterruptedException if another thread interrupts this one; the candidate has resigned
