@@ -1,6 +1,7 @@
 package io.pinfold.election;
 
 import io.pinfold.client.Blocking;
+import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.UserCode;
 import io.pinfold.election.TermEnd.Reason;
 import io.pinfold.framework.SharedFuture;
@@ -13,8 +14,9 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 
 /**
  * The thread that called {@link LeaderElection#run}, which runs the body of each term. Thread-safe.
@@ -23,7 +25,13 @@ final class BodyThread {
     /** A term whose body is to run. */
     private record Term(ElectedLeadership leadership, LeasedWork work, CompletableFuture<Void> stopped) {}
 
+    /** The JDK may report an interrupt this long after the body has caught it. The next body would miss it, and could lead for ever. */
+    private static final long REPORT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    /** Bodies that return more often than this end by themselves, so the next one need not wait for a report. */
+    private static final long SHORT_TERM_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final LeaderBody body;
+    private final ClientRuntime runtime;
     /** The next terms; empty after the last one. */
     private final Queue<Optional<Term>> terms = new ConcurrentLinkedQueue<>();
 
@@ -34,8 +42,9 @@ final class BodyThread {
     /** Whether another thread has interrupted this one. The body may have caught that, and returned before it was known. */
     private volatile boolean wasInterrupted;
 
-    BodyThread(LeaderBody body) {
+    BodyThread(LeaderBody body, ClientRuntime runtime) {
         this.body = body;
+        this.runtime = runtime;
     }
 
     /** {@return a future that completes when the body of this term has returned; any thread} */
@@ -69,18 +78,25 @@ final class BodyThread {
     }
 
     /** The thread checks for terms after it has replaced the future, and before it waits, so it misses none. */
-    private Optional<Term> take() throws InterruptedException {
+    private Optional<Term> take(long earliestNanos) throws InterruptedException {
         while (true) {
             Blocking.failIfInterrupted();
             if (wasInterrupted) {
                 throw new InterruptedException();
             }
-            Optional<Term> next = terms.poll();
-            if (next != null) {
-                return next;
+            Optional<Term> next = terms.peek();
+            long early = earliestNanos - runtime.nanoTime();
+            if (next != null && (next.isEmpty() || early <= 0)) {
+                return terms.remove();
             }
             try {
-                Blocking.get(more);
+                if (next == null) {
+                    Blocking.get(more);
+                } else {
+                    Blocking.get(more, early);
+                }
+            } catch (TimeoutException _) {
+                // The next term may begin now.
             } catch (ExecutionException e) {
                 throw new IllegalStateException("This future never fails", e);
             }
@@ -91,12 +107,15 @@ final class BodyThread {
     /** Runs the bodies until there are no more terms; called by the thread itself. */
     void serve(ElectionRun run) throws InterruptedException {
         try {
-            Optional<Term> next = take();
+            Optional<Term> next = take(runtime.nanoTime());
+            long lastReturn = runtime.nanoTime() - SHORT_TERM_NANOS;
             while (next.isPresent()) {
                 Runnable endReports = InterruptOrigin.report(this::interrupted);
                 try {
                     perform(run, next.get());
-                    next = take();
+                    long now = runtime.nanoTime();
+                    next = take(now - lastReturn < SHORT_TERM_NANOS ? now : now + REPORT_NANOS);
+                    lastReturn = now;
                 } finally {
                     endReports.run();
                 }
@@ -116,7 +135,6 @@ final class BodyThread {
 
     private void perform(ElectionRun run, Term term) throws InterruptedException {
         AtomicBoolean interruptedByOthers = new AtomicBoolean();
-        BooleanSupplier otherInterrupts = InterruptOrigin.watch();
         MdcSnapshot previous = MdcSnapshot.take();
         CompletableFuture<Boolean> done = UserCode.call(() -> term.work().tryRun(() -> {
             try {
@@ -132,7 +150,7 @@ final class BodyThread {
         }));
         previous.restore();
         boolean isPending = Thread.interrupted();
-        boolean endsRun = otherInterrupts.getAsBoolean() || isPending || interruptedByOthers.get();
+        boolean endsRun = wasInterrupted || isPending || interruptedByOthers.get();
         if (endsRun) {
             run.stop(Reason.INTERRUPTED);
         }

@@ -193,10 +193,10 @@ public final class LeaderElection implements AutoCloseable {
      * again.
      *
      * <p>An interrupt by another thread, as by {@code ExecutorService.shutdownNow()}, ends the run when the body has returned,
-     * even if it came while the body cleaned up. A body that catches the {@link InterruptedException} should throw it again
-     * or restore the interrupt flag. Otherwise, it may be called for one more term, because the JDK reports an interrupt
-     * only after it has woken the thread. After the body has used an interruptible channel, such as a {@code FileChannel},
-     * the JDK reports none, and if the term was over as well, only the exception ends the run. {@link #close()} always ends it.
+     * even if it came while the body cleaned up, or if the body caught it. The JDK reports an interrupt only after it has
+     * woken the thread, so the next body may wait up to 200 ms for that report. After the body has used an interruptible
+     * channel, such as a {@code FileChannel}, it must restore the interrupt flag or throw the {@link InterruptedException};
+     * and if its term was over as well, throw it. {@link #close()} always ends the run.
      *
      * @param body the work of the leader
      * @throws InterruptedException if another thread interrupts this one; the candidate has resigned
@@ -209,7 +209,7 @@ public final class LeaderElection implements AutoCloseable {
     public void run(LeaderBody body) throws InterruptedException {
         requireNonNull(body, "body");
         Blocking.failIfInterrupted();
-        BodyThread thread = new BodyThread(body);
+        BodyThread thread = new BodyThread(body, client.runtime());
         Running begun = begin(thread::lead, true);
         begun.run().over().whenComplete((nothing, failed) -> thread.noMore());
         begun.run().start();

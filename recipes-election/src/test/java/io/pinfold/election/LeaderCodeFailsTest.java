@@ -132,6 +132,27 @@ class LeaderCodeFailsTest extends ElectionScene {
     }
 
     @Test
+    void interruptBetweenTwoTermsEndsTheRunAndWithdrawsTheCandidate() throws Exception {
+        LeaderElection election = candidate(client, "a").build();
+        ExecutorService pool = Executors.newSingleThreadExecutor();
+        Future<?> run = pool.submit(() -> {
+            election.run(leadership -> {});
+            return null;
+        });
+        await().pollInterval(Duration.ofMillis(5))
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> election.stats().terms() >= 2);
+
+        pool.shutdownNow();
+
+        assertInstanceOf(
+                InterruptedException.class,
+                assertThrows(ExecutionException.class, () -> run.get(60, TimeUnit.SECONDS))
+                        .getCause());
+        awaitCandidates(0);
+    }
+
+    @Test
     void leaderThatRestoresTheInterruptFlagAfterItsTermLeadsAgain() throws Exception {
         LeaderElection election = candidate(client, "a").build();
         AtomicInteger terms = new AtomicInteger();

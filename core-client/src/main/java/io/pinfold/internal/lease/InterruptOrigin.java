@@ -63,8 +63,8 @@ public final class InterruptOrigin extends AbstractSelector {
     }
 
     /**
-     * Reports the interrupts of the calling thread from now on. The JDK wakes the thread first, so a report can arrive after the thread has
-     * caught the exception and ended an inner watch.
+     * Reports the interrupts of the calling thread from now on, and one that is pending. The JDK wakes the thread first, so a report can
+     * arrive after the thread has caught the exception and ended an inner watch.
      *
      * @param listener runs in the thread that interrupts, and must not block
      * @return ends the reports; call it once
@@ -73,6 +73,9 @@ public final class InterruptOrigin extends AbstractSelector {
         BooleanSupplier watch = watch();
         InterruptOrigin origin = requireNonNull(WATCHING.get());
         origin.listeners.add(listener);
+        if (Thread.currentThread().isInterrupted()) {
+            listener.run();
+        }
         return () -> {
             origin.listeners.remove(listener);
             var _ = watch.getAsBoolean();

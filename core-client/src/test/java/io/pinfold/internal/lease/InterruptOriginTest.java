@@ -26,6 +26,17 @@ class InterruptOriginTest {
         assertEquals(1, reports.get());
     }
 
+    @Test
+    void pendingInterruptIsReported() {
+        AtomicInteger reports = new AtomicInteger();
+        Thread.currentThread().interrupt();
+
+        InterruptOrigin.report(reports::incrementAndGet).run();
+
+        assertTrue(Thread.interrupted());
+        assertEquals(1, reports.get());
+    }
+
     /** Spins, because the interrupt would end a join before the sender has reported it. */
     private static void swallowInterrupt(Consumer<Thread> interrupt) {
         Thread self = Thread.currentThread();
