@@ -193,10 +193,11 @@ public final class LeaderElection implements AutoCloseable {
      * again.
      *
      * <p>An interrupt by another thread, as by {@code ExecutorService.shutdownNow()}, ends the run when the body has returned,
-     * even if it came while the body cleaned up, or if the body caught it. The JDK reports an interrupt only after it has
-     * woken the thread, so the next body may wait up to 200 ms for that report. After the body has used an interruptible
-     * channel, such as a {@code FileChannel}, it must restore the interrupt flag or throw the {@link InterruptedException};
-     * and if its term was over as well, throw it. {@link #close()} always ends the run.
+     * even if it came while the body cleaned up. A body that catches the {@link InterruptedException} should throw it again or
+     * restore the interrupt flag. Otherwise the run depends on the JDK's report of the interrupt, which comes late: the next body
+     * may wait up to 200 ms for it, and a still later one ends the run only when that body has returned. After the body has used
+     * an interruptible channel, such as a {@code FileChannel}, there is no report, and if the term was over as well, only the
+     * exception ends the run. {@link #close()} always ends it.
      *
      * @param body the work of the leader
      * @throws InterruptedException if another thread interrupts this one; the candidate has resigned
