@@ -25,9 +25,10 @@ final class BodyThread {
     /** A term whose body is to run. */
     private record Term(ElectedLeadership leadership, LeasedWork work, CompletableFuture<Void> stopped) {}
 
-    /** The JDK may report an interrupt this long after the body has caught it. The next body would miss it, and could lead for ever. */
-    private static final long REPORT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-    /** Bodies that return more often than this end by themselves, so the next one need not wait for a report. */
+    /**
+     * The next body would miss the late report of an interrupt that the last one has caught, so it waits for that. Bodies that return more
+     * often than this do not wait, because they usually end by themselves.
+     */
     private static final long SHORT_TERM_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final LeaderBody body;
@@ -114,7 +115,7 @@ final class BodyThread {
                 try {
                     perform(run, next.get());
                     long now = runtime.nanoTime();
-                    next = take(now - lastReturn < SHORT_TERM_NANOS ? now : now + REPORT_NANOS);
+                    next = take(now - lastReturn < SHORT_TERM_NANOS ? now : now + InterruptOrigin.REPORT_NANOS);
                     lastReturn = now;
                 } finally {
                     endReports.run();

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.MDC;
 
 /** The runner itself, in simulated time and without a recipe around it. */
@@ -220,6 +221,27 @@ class LeasedWorkTest {
 
                 assertThat(Thread.interrupted()).isEqualTo(applicationInterrupts);
             }
+        }
+    }
+
+    @SimulatedTest
+    void callWaitsForALateInterruptAfterALossButNoLongerThanItsCleanup(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        for (long cleanupMillis : List.of(0L, 50L, 1_000L)) {
+            Lease lease = lease(client, "/lock");
+            AtomicReference<Duration> returned = new AtomicReference<>();
+            try (LeasedWork work =
+                    new LeaseRunner(client.runtime()).interruptOnLoss(true).begin(lease)) {
+                work.tryRun(() -> {
+                    ensemble.start("operator", () -> client.delete(lease.path()));
+                    assertThatThrownBy(() -> ensemble.advance(SECOND)).isInstanceOf(InterruptedException.class);
+                    ensemble.advance(Duration.ofMillis(cleanupMillis));
+                    returned.set(ensemble.elapsed());
+                });
+            }
+
+            assertThat(ensemble.elapsed().minus(returned.get()).toMillis()).isEqualTo(Math.min(cleanupMillis, 200));
+            assertThat(Thread.interrupted()).isFalse();
         }
     }
 }

@@ -9,6 +9,7 @@ import java.nio.channels.spi.AbstractSelector;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 public final class InterruptOrigin extends AbstractSelector {
+    /** How long to wait for the report of an interrupt that has woken the thread already. */
+    public static final long REPORT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
     /** A thread has room for one selector, which nested watches share. */
     private static final ThreadLocal<@Nullable InterruptOrigin> WATCHING = new ThreadLocal<>();
 

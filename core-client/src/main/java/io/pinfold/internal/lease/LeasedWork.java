@@ -1,6 +1,7 @@
 package io.pinfold.internal.lease;
 
 import io.pinfold.LeaseLostException;
+import io.pinfold.client.Blocking;
 import io.pinfold.client.UserCode;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
@@ -17,6 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -61,6 +64,7 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
 
     private volatile boolean interrupted;
+    private volatile long interruptedNanos;
     private volatile boolean closed;
     /** The MDC that the code left when it last threw an exception. */
     private volatile @Nullable MdcSnapshot mdcOfFailure;
@@ -282,6 +286,7 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
             if (interrupted) {
                 return;
             }
+            interruptedNanos = runner.clock().getAsLong();
             interrupted = true;
             for (Call call : calls) {
                 if (call.interruptible) {
@@ -382,18 +387,39 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
                 lock.unlock();
             }
             leave.run();
-            boolean interruptedByOthers = otherInterrupts.getAsBoolean();
-            boolean gotInterrupt = INTERRUPTED.remove(this) || outer != null && outer.wasInterrupted();
-            if (gotInterrupt && thread.equals(Thread.currentThread())) {
+            boolean isOwn = INTERRUPTED.remove(this);
+            boolean clears =
+                    (isOwn || outer != null && outer.wasInterrupted()) && thread.equals(Thread.currentThread());
+            if (clears) {
                 var _ = Thread.interrupted();
-                if (interruptedByOthers || INTERRUPTED.stream().anyMatch(call -> call.thread.equals(thread))) {
-                    InterruptOrigin.interrupt(thread);
-                }
+            }
+            boolean interruptedMeanwhile = clears && isOwn && isLost() && awaitLateReport();
+            boolean interruptedByOthers = otherInterrupts.getAsBoolean() || interruptedMeanwhile;
+            if (clears && (interruptedByOthers || INTERRUPTED.stream().anyMatch(call -> call.thread.equals(thread)))) {
+                InterruptOrigin.interrupt(thread);
             }
             if (runner.classLoader() != null) {
                 thread.setContextClassLoader(previousLoader);
             }
             endIfIdle();
+        }
+
+        /**
+         * The application may have interrupted the code's cleanup, and the JDK reports that late. Waits no longer than the cleanup took, so
+         * code that stops at once is not delayed.
+         *
+         * @return whether the wait was interrupted
+         */
+        private boolean awaitLateReport() {
+            long cleanupNanos = runner.clock().getAsLong() - interruptedNanos;
+            try {
+                Blocking.get(new CompletableFuture<>(), Math.min(cleanupNanos, InterruptOrigin.REPORT_NANOS));
+            } catch (InterruptedException _) {
+                return true;
+            } catch (TimeoutException | ExecutionException _) {
+                // The time is over.
+            }
+            return false;
         }
     }
 }
