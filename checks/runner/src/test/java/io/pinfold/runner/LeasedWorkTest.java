@@ -227,21 +227,34 @@ class LeasedWorkTest {
     @SimulatedTest
     void callWaitsForALateInterruptAfterALossButNoLongerThanItsCleanup(SimulatedEnsemble ensemble, PinfoldClient client)
             throws Exception {
-        for (long cleanupMillis : List.of(0L, 50L, 1_000L)) {
-            Lease lease = lease(client, "/lock");
-            AtomicReference<Duration> returned = new AtomicReference<>();
-            try (LeasedWork work =
-                    new LeaseRunner(client.runtime()).interruptOnLoss(true).begin(lease)) {
-                work.tryRun(() -> {
-                    ensemble.start("operator", () -> client.delete(lease.path()));
-                    assertThatThrownBy(() -> ensemble.advance(SECOND)).isInstanceOf(InterruptedException.class);
-                    ensemble.advance(Duration.ofMillis(cleanupMillis));
-                    returned.set(ensemble.elapsed());
-                });
-            }
+        LeaseRunner runner = new LeaseRunner(client.runtime());
 
-            assertThat(ensemble.elapsed().minus(returned.get()).toMillis()).isEqualTo(Math.min(cleanupMillis, 200));
-            assertThat(Thread.interrupted()).isFalse();
+        assertThat(millisAfterCleanup(ensemble, client, runner, 0)).isZero();
+        assertThat(millisAfterCleanup(ensemble, client, runner, 50)).isEqualTo(50);
+        assertThat(millisAfterCleanup(ensemble, client, runner, 1_000)).isEqualTo(200);
+    }
+
+    @SimulatedTest
+    void recipesOwnThreadDoesNotWaitForALateInterrupt(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        LeaseRunner runner = new LeaseRunner(client.runtime()).inOtherThreads();
+
+        assertThat(millisAfterCleanup(ensemble, client, runner, 1_000)).isZero();
+    }
+
+    private static long millisAfterCleanup(
+            SimulatedEnsemble ensemble, PinfoldClient client, LeaseRunner runner, long cleanupMillis) throws Exception {
+        Lease lease = lease(client, "/lock");
+        AtomicReference<Duration> returned = new AtomicReference<>();
+        try (LeasedWork work = runner.interruptOnLoss(true).begin(lease)) {
+            work.tryRun(() -> {
+                ensemble.start("operator", () -> client.delete(lease.path()));
+                assertThatThrownBy(() -> ensemble.advance(SECOND)).isInstanceOf(InterruptedException.class);
+                ensemble.advance(Duration.ofMillis(cleanupMillis));
+                returned.set(ensemble.elapsed());
+            });
         }
+        assertThat(Thread.interrupted()).isFalse();
+        return ensemble.elapsed().minus(returned.get()).toMillis();
     }
 }

@@ -393,7 +393,8 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
             if (clears) {
                 var _ = Thread.interrupted();
             }
-            boolean interruptedMeanwhile = clears && isOwn && isLost() && awaitLateReport();
+            boolean interruptedMeanwhile =
+                    clears && isOwn && runner.isInCallersThread() && isLost() && awaitLateReport();
             boolean interruptedByOthers = otherInterrupts.getAsBoolean() || interruptedMeanwhile;
             if (clears && (interruptedByOthers || INTERRUPTED.stream().anyMatch(call -> call.thread.equals(thread)))) {
                 InterruptOrigin.interrupt(thread);
@@ -405,8 +406,8 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
         }
 
         /**
-         * The application may have interrupted the code's cleanup, and the JDK reports that late. Waits no longer than the cleanup took, so
-         * code that stops at once is not delayed.
+         * The application may have interrupted its own thread during the code's cleanup, and the JDK reports that late. Waits no longer than
+         * the cleanup took, so code that stops at once is not delayed.
          *
          * @return whether the wait was interrupted
          */
