@@ -392,10 +392,11 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
                     (isOwn || outer != null && outer.wasInterrupted()) && thread.equals(Thread.currentThread());
             if (clears) {
                 var _ = Thread.interrupted();
+                if (isOwn && runner.isInCallersThread() && isLost()) {
+                    awaitLateReport();
+                }
             }
-            boolean interruptedMeanwhile =
-                    clears && isOwn && runner.isInCallersThread() && isLost() && awaitLateReport();
-            boolean interruptedByOthers = otherInterrupts.getAsBoolean() || interruptedMeanwhile;
+            boolean interruptedByOthers = otherInterrupts.getAsBoolean();
             if (clears && (interruptedByOthers || INTERRUPTED.stream().anyMatch(call -> call.thread.equals(thread)))) {
                 InterruptOrigin.interrupt(thread);
             }
@@ -408,19 +409,16 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
         /**
          * The application may have interrupted its own thread during the code's cleanup, and the JDK reports that late. Waits no longer than
          * the cleanup took, so code that stops at once is not delayed.
-         *
-         * @return whether the wait was interrupted
          */
-        private boolean awaitLateReport() {
+        private void awaitLateReport() {
             long cleanupNanos = runner.clock().getAsLong() - interruptedNanos;
             try {
                 Blocking.get(new CompletableFuture<>(), Math.min(cleanupNanos, InterruptOrigin.REPORT_NANOS));
             } catch (InterruptedException _) {
-                return true;
+                Thread.currentThread().interrupt();
             } catch (TimeoutException | ExecutionException _) {
                 // The time is over.
             }
-            return false;
         }
     }
 }
