@@ -106,7 +106,9 @@ class OtherLanguagesTest {
                 exists.awaitLine("Node: /app/c exists and its version is: 0");
             }
             example("delete", "Node: /app/c is deleted.", servers, "/app/c");
-            example("acl", "ACL of node: /app/a is: [{\"permission\":16,", servers, "/app/a");
+            // This ACL forbids listing, which the recursive removal does for each znode.
+            example("create", "Node: /guarded is successfully created.", servers, "/guarded");
+            example("acl", "ACL of node: /guarded is: [{\"permission\":16,", servers, "/guarded");
             example("removeRecursive", "Removed all nodes for: /app", servers, "/app");
         }
     }
