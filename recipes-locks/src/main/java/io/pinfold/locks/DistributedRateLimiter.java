@@ -25,12 +25,20 @@ import java.util.function.ToIntFunction;
  * period's length contains more granted permits than the limit. Faults can cost permits, but add none. A delayed reply
  * or a paused process can bring a permit to its caller later than that. No client's wall clock is read.
  *
- * <p><b>Order.</b> The callers of one client and name are served in order, and share their requests. A permit is never
+ * <p><b>Precision.</b> Limits up to 33 are exact. With a larger one, up to a tenth of the permits can count for too long,
+ * so a caller within 90 % of its limit is never refused. A client that was short of permits leaves newly freed ones to
+ * other clients for up to 100 ms.
+ *
+ * <p><b>Order.</b> The callers of one client, name and limit are served in order, and share their requests. Limiters
+ * on the same path count each other's permits, but each call is judged by the limit of its own limiter. A permit is never
  * returned: it is lost if its caller is interrupted, or its future cancelled, while the servers decide.
  *
  * <p><b>Failures.</b> A call fails with {@link IllegalStateException} if the name's znode has other data or a newer
  * format, and with a {@link io.pinfold.PinfoldException} if the client is closed or a server refuses the write, for
  * example at its data limit. The asynchronous forms throw only for bad arguments and for the function of the limits.
+ *
+ * <p><b>Idle names.</b> A client forgets a name a minute after its last request. A new name starts a sweep of the idle ones,
+ * once in each minute or in each quarter of the period, whichever is longer.
  *
  * <p>Immutable and thread-safe. The object is cheap, and needs no closing. New znodes get the client's ACL.
  *
@@ -45,13 +53,11 @@ public final class DistributedRateLimiter {
 
     private final RateLanes lanes;
     private final RateName name;
-    private final String text;
-    private final ToIntFunction<String> limits;
+    private final RateLimit.Source limits;
 
-    private DistributedRateLimiter(RateLanes lanes, RateName name, String text, ToIntFunction<String> limits) {
+    private DistributedRateLimiter(RateLanes lanes, RateName name, RateLimit.Source limits) {
         this.lanes = lanes;
         this.name = name;
-        this.text = text;
         this.limits = limits;
     }
 
@@ -68,7 +74,7 @@ public final class DistributedRateLimiter {
         if (limit < 0) {
             throw new IllegalArgumentException("The limit of " + path + " must not be negative, but is " + limit);
         }
-        return at(client, path, _ -> limit, period);
+        return create(client, path, new RateLimit.Fixed(limit), period);
     }
 
     /**
@@ -77,21 +83,25 @@ public final class DistributedRateLimiter {
      * @param client the client
      * @param path the znode of the limiter; created with its parents if it is missing
      * @param limits returns the limit of a name, at least 0. It is asked once in each call, in the caller's thread, and
-     *     its latest answer also applies to this client's waiting callers of that name
+     *     its latest answer also applies to this function's waiting callers of that name. While callers wait, it is also
+     *     asked once a minute on the client's callback executor; then a lower answer or an exception is ignored
      * @param period whole milliseconds, at most a century; limiters with different periods share no permits
      * @throws io.pinfold.BadArgumentsException if the path is not valid
      */
     public static DistributedRateLimiter at(
             RecipeClient client, String path, ToIntFunction<String> limits, Duration period) {
+        return create(client, path, new RateLimit.Computed(requireNonNull(limits, "limits")), period);
+    }
+
+    private static DistributedRateLimiter create(
+            RecipeClient client, String path, RateLimit.Source limits, Duration period) {
         requireNonNull(client, () -> "The client for " + path + " is null");
-        requireNonNull(limits, "limits");
         long millis = toMillis(requireNonNull(period, "period"));
         if (millis < 1 || !period.equals(Duration.ofMillis(millis))) {
             throw new IllegalArgumentException("The period of " + path
                     + " must be a whole number of milliseconds, from 1 ms to a century, but is " + period);
         }
-        return new DistributedRateLimiter(
-                RateLanes.of(client), RateName.empty(ZnodePath.check(path), millis), "", limits);
+        return new DistributedRateLimiter(RateLanes.of(client), RateName.empty(ZnodePath.check(path), millis), limits);
     }
 
     /**
@@ -101,7 +111,7 @@ public final class DistributedRateLimiter {
      * @param name any text; the limiter that {@code at} returns has the empty name
      */
     public DistributedRateLimiter named(String name) {
-        return new DistributedRateLimiter(lanes, this.name.sibling(requireNonNull(name, "name")), name, limits);
+        return new DistributedRateLimiter(lanes, this.name.sibling(requireNonNull(name, "name")), limits);
     }
 
     /** {@return the path of the limiter's znode} */
@@ -127,7 +137,7 @@ public final class DistributedRateLimiter {
      * @throws InterruptedException if the thread is interrupted
      */
     public void acquire(int permits) throws InterruptedException {
-        int limit = limitFor(permits);
+        RateLimit limit = limitFor(permits);
         Blocking.failIfInterrupted();
         requireGrant(lanes.ask(name, permits, limit, RateCallers.FOREVER).await(), permits);
     }
@@ -189,7 +199,7 @@ public final class DistributedRateLimiter {
      */
     public RateDecision decide(int permits, Duration timeout) throws InterruptedException {
         long millis = toMillis(requireNonNull(timeout, "timeout"));
-        int limit = limitFor(permits);
+        RateLimit limit = limitFor(permits);
         Blocking.failIfInterrupted();
         return decisionOf(
                 lanes.isHopeless(name, permits, limit, millis)
@@ -249,7 +259,7 @@ public final class DistributedRateLimiter {
     /** The result is not a dependent stage, whose cancellation would leave the request in place. */
     private <T> CompletableFuture<T> decideAsync(int permits, Duration timeout, Function<RateDecision, T> result) {
         long millis = toMillis(requireNonNull(timeout, "timeout"));
-        int limit = limitFor(permits);
+        RateLimit limit = limitFor(permits);
         Function<Optional<RateDecision>, T> map = answer -> result.apply(decisionOf(answer, permits, limit));
         return lanes.isHopeless(name, permits, limit, millis)
                 ? completedFuture(map.apply(Optional.empty()))
@@ -261,21 +271,21 @@ public final class DistributedRateLimiter {
         return "DistributedRateLimiter[" + name.path() + ']';
     }
 
-    private int limitFor(int permits) {
+    private RateLimit limitFor(int permits) {
         if (permits < 1) {
             throw new IllegalArgumentException(
                     "The number of permits of " + path() + " must be at least 1, not " + permits);
         }
-        int limit = limits.applyAsInt(text);
+        int limit = limits.limitOf(name.text());
         if (limit < 0) {
             throw new IllegalArgumentException(
                     "The limit of " + name.path() + " must not be negative, but is " + limit);
         }
-        return limit;
+        return new RateLimit(limits, limit);
     }
 
     /** A wait has no answer if the lane was not asked, or if the caller's own timer has ended it. */
-    private RateDecision decisionOf(Optional<RateDecision> answer, int permits, int limit) {
+    private RateDecision decisionOf(Optional<RateDecision> answer, int permits, RateLimit limit) {
         return answer.orElseGet(() -> lanes.refusal(name, permits, limit));
     }
 

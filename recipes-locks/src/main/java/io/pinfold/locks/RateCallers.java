@@ -9,14 +9,17 @@ import io.pinfold.framework.PendingAcquire;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The waiting callers of a {@link RateLane}, in order of arrival. Confined to the lane's executor.
+ * The waiting callers of a {@link RateLane}, in order of arrival. Confined to the lane's executor, except for {@link
+ * #hasAnyOf} and {@link #hasOnly}.
  *
  * <p>This class ends the timed waits, before a write is sent for them. Under overload, the first caller is always close
  * to its deadline, so its own timer would often fire during the write, and its permits would be lost.
@@ -29,15 +32,23 @@ final class RateCallers {
     static final class Caller {
         private final PendingAcquire<RateDecision> result;
         private final int permits;
+        private final RateLimit.Source source;
         private final long deadline;
         /** When its {@link PendingAcquire} gives up, even if an answer is under way. */
         private final long cutoff;
 
-        Caller(RecipeClient client, RateName name, int permits, long timeoutMillis, Consumer<Caller> withdrawal) {
+        Caller(
+                RecipeClient client,
+                RateName name,
+                int permits,
+                RateLimit.Source source,
+                long timeoutMillis,
+                Consumer<Caller> withdrawal) {
             ClientRuntime runtime = client.runtime();
             long now = NANOSECONDS.toMillis(runtime.nanoTime());
             long operationTimeout = NANOSECONDS.toMillis(Blocking.toNanos(runtime.operationTimeout()));
             this.permits = permits;
+            this.source = source;
             this.deadline = timeoutMillis == FOREVER ? FOREVER : now + timeoutMillis;
             this.cutoff = Math.max(deadline, now + operationTimeout);
             this.result = new PendingAcquire<>(client, name.limiter(), _ -> {}, () -> withdrawal.accept(this));
@@ -61,6 +72,9 @@ final class RateCallers {
     record Batch(List<Caller> callers, int permits, List<Caller> passedOver) {}
 
     private final SequencedSet<Caller> waiting = new LinkedHashSet<>();
+    /** The number of waiting callers with each source of the limit, if it is not zero. */
+    private final Map<RateLimit.Source, Integer> countsBySource = new ConcurrentHashMap<>();
+
     private final IntFunction<RateDecision> refusal;
 
     /** Creates an empty queue, with the function that gives the refusal for a number of permits. */
@@ -70,17 +84,49 @@ final class RateCallers {
 
     void add(Caller caller) {
         waiting.add(caller);
+        countsBySource.merge(caller.source, 1, Integer::sum);
     }
 
-    void remove(Caller caller) {
-        waiting.remove(caller);
+    /** {@return whether the caller was in this queue} */
+    boolean remove(Caller caller) {
+        boolean wasWaiting = waiting.remove(caller);
+        if (wasWaiting) {
+            countsBySource.computeIfPresent(caller.source, (_, count) -> count == 1 ? null : count - 1);
+        }
+        return wasWaiting;
+    }
+
+    boolean hasAnyOf(RateLimit.Source source) {
+        return countsBySource.containsKey(source);
+    }
+
+    /** {@return whether no caller has another source of its limit} */
+    boolean hasOnly(RateLimit.Source source) {
+        return countsBySource.size() == (hasAnyOf(source) ? 1 : 0);
+    }
+
+    /** {@return the callers with this source of their limit, which have left the queue} */
+    List<Caller> removeAllOf(RateLimit.Source source) {
+        List<Caller> removed =
+                waiting.stream().filter(caller -> caller.source.equals(source)).toList();
+        removed.forEach(this::remove);
+        return removed;
+    }
+
+    /** {@return the sources of the callers' limits, in order} */
+    List<RateLimit.Source> sources() {
+        return waiting.stream().map(caller -> caller.source).distinct().toList();
+    }
+
+    boolean contains(Caller caller) {
+        return waiting.contains(caller);
     }
 
     /** {@return the first caller that still waits} */
     @Nullable
     Caller first() {
         while (!waiting.isEmpty() && waiting.getFirst().result.isDone()) {
-            waiting.removeFirst();
+            remove(waiting.getFirst());
         }
         return waiting.isEmpty() ? null : waiting.getFirst();
     }
@@ -91,8 +137,8 @@ final class RateCallers {
 
     /** {@return the first callers whose permits are free together} */
     Batch nextBatch(int limit, IntPredicate areFree) {
-        waiting.removeIf(caller -> caller.result.isDone());
         List<Caller> all = new ArrayList<>(waiting);
+        all.removeIf(caller -> caller.result.isDone() && remove(caller));
         int count = 0;
         int permits = 0;
         for (Caller caller : all) {
@@ -124,8 +170,9 @@ final class RateCallers {
         return true;
     }
 
-    void grant(Caller caller) {
-        end(caller, RateDecision.GRANTED);
+    void grant(Batch batch, int remaining) {
+        RateDecision decision = RateDecision.granted(remaining);
+        batch.callers().forEach(caller -> end(caller, decision));
     }
 
     void refuse(Caller caller) {
@@ -133,7 +180,7 @@ final class RateCallers {
     }
 
     private void end(Caller caller, RateDecision decision) {
-        waiting.remove(caller);
+        remove(caller);
         caller.result.grant(decision);
     }
 }

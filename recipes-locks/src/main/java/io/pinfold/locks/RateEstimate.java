@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param version the version of that znode
  * @param log its content
  * @param clock null until the client has written, because a read does not show how old the log is
- * @param jitter how long this client leaves newly freed permits to others, so that the fastest does not get them all
+ * @param jitter how long this client leaves scarce permits to others, so that the fastest does not get them all
  */
 record RateEstimate(
         String path, int version, RateLog log, @Nullable LeaderClock clock, long jitter) {
@@ -32,17 +32,13 @@ record RateEstimate(
         }
     }
 
-    /** {@return how long this client waits before it asks for permits; zero if only a write can tell} */
-    long millisUntilWrite(int permits, int limit, long now) {
-        return millisUntilFree(permits, limit, now - jitter);
-    }
-
     /** {@return a lower bound of the time until any client can get the permits} */
     long minMillisUntilFree(int permits, int limit, long now) {
         return millisUntilFree(permits, limit, now + ROUNDING_MILLIS);
     }
 
-    private long millisUntilFree(int permits, int limit, long now) {
+    /** {@return the estimated time until the permits are free; zero if only a write can tell} */
+    long millisUntilFree(int permits, int limit, long now) {
         long afterWrite = log.millisUntilFree(permits, limit);
         return clock == null || afterWrite == 0 ? 0 : Math.max(0, log.time() + afterWrite - clock.offset() - now);
     }

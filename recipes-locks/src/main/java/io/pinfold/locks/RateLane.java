@@ -30,7 +30,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the callers of one client for one name of a rate limiter. One write asks for all callers that fit.
+ * Serves the callers of one client for one name and one limit of a rate limiter. One write asks for all callers that fit.
  *
  * <p>The limit depends only on {@link #write}: it replaces the version of the log that it has read, and its callers get
  * their permits only if {@link RateLog} grants the request. Everything else decides when to write.
@@ -38,14 +38,21 @@ import org.jspecify.annotations.Nullable;
  * <p>The fastest client would win every compare-and-set. A client that loses one therefore draws a ticket, which is a
  * version of the name's znode, and writes after the previous ticket. A write without a ticket fails while a ticket waits.
  *
- * <p>Confined to its executor, except for {@link #isHopeless} and {@link #refusal}. Times are milliseconds of the
+ * <p>Confined to its executor, except for {@link #isHopeless}, {@link #refusal} and the accessors. Times are milliseconds of the
  * client's monotonic clock.
  */
 final class RateLane {
     /** How long a lane outlives its last request, and trusts its estimate of the leader's time. */
     private static final long MAX_IDLE_MILLIS = Duration.ofMinutes(1).toMillis();
-    /** How much slower than the others a client may be. Its ticket is skipped if the log stalls for this time. */
-    private static final Duration TURN_TIMEOUT = Duration.ofMillis(100);
+    /**
+     * A ticket is skipped if the log stalls for this time. A turn takes one round trip, or two if the client has to wait for
+     * earlier tickets and must read again, so this is enough for round trips of 250 ms.
+     */
+    private static final Duration TURN_TIMEOUT = Duration.ofMillis(600);
+    /** The longest time for which a client leaves scarce permits to others. */
+    private static final long MAX_JITTER_MILLIS = 100;
+    /** The time that a write for a caller near its cutoff may lose to the writes of other clients. */
+    private static final long CONFLICT_MARGIN_MILLIS = 100;
     /** The refusals which show that another client has deleted or created the name meanwhile. */
     private static final Set<ErrorCode> REPLACED =
             Set.of(ErrorCode.NO_NODE, ErrorCode.NODE_EXISTS, ErrorCode.NOT_EMPTY);
@@ -53,6 +60,7 @@ final class RateLane {
     /**
      * What the lanes of a client share.
      *
+     * @param recheck asks the sources of a lane's callers whether their limits were raised
      * @param removal forgets a lane that has ended
      */
     record Context(
@@ -62,18 +70,24 @@ final class RateLane {
             AsyncClient async,
             RateLogFinder finder,
             RandomGenerator random,
-            Consumer<RateName> removal) {}
+            Consumer<RateLane> recheck,
+            Consumer<RateLane> removal) {}
 
     private final Context context;
     private final RateName name;
     private final RateCallers callers;
     /** The requests of the present round, or the timer of the next one. */
     private final Attempts attempts;
-    /** The timer that removes an idle lane. It is not restarted by each call, which would be expensive. */
-    private final Attempts expiry;
+    /** The timer and the request of {@link #maintain}. Calls do not restart the timer, which would be expensive. */
+    private final Attempts maintenance;
 
     private volatile @Nullable RateEstimate estimate;
-    /** The limit of the latest call. No waiting caller exceeds it. */
+    /**
+     * Whether a caller has found too few permits in the estimate. Only then does the jitter apply, because it would otherwise
+     * refuse callers that stay within their limit.
+     */
+    private volatile boolean isScarce;
+    /** The limit of all waiting callers. None of them asks for more. */
     private volatile int limit;
     /** Whether a round of requests is under way, which ends with {@link #finishRound}. */
     private boolean isInRound;
@@ -88,41 +102,53 @@ final class RateLane {
         this.name = name;
         this.callers = new RateCallers(permits -> refusal(permits, limit));
         this.attempts = new Attempts(context.timers());
-        this.expiry = new Attempts(context.timers());
+        this.maintenance = new Attempts(context.timers());
         this.lastRoundEnd = now();
-        expireIfIdle();
+        maintain();
     }
 
     RateName name() {
         return name;
     }
 
-    /** A call with a new limit is never hopeless, because it must bring that limit to the waiting callers. */
+    int limit() {
+        return limit;
+    }
+
+    RateCallers callers() {
+        return callers;
+    }
+
+    /** {@return whether permits that do not exceed the limit cannot be free in time} */
     boolean isHopeless(int permits, int callersLimit, long timeoutMillis) {
-        return callersLimit == limit
-                && (permits > callersLimit || millisUntilWrite(permits, callersLimit) > timeoutMillis);
+        return millisUntilWrite(permits, callersLimit) > timeoutMillis;
     }
 
     RateDecision refusal(int permits, int callersLimit) {
         if (permits > callersLimit) {
-            return new RateDecision(false, Duration.ofMillis(name.period()));
+            return RateDecision.refused(name.period());
         }
         RateEstimate last = estimate;
-        return new RateDecision(
-                false, Duration.ofMillis(last == null ? 0 : last.minMillisUntilFree(permits, callersLimit, now())));
+        return RateDecision.refused(last == null ? 0 : last.minMillisUntilFree(permits, callersLimit, now()));
     }
 
-    void add(Caller caller, int callersLimit) {
-        Caller first = callers.first();
-        boolean isNewLimit = callersLimit != limit;
-        limit = callersLimit;
-        callers.add(caller);
-        for (Caller each : isNewLimit ? callers.all() : List.of(caller)) {
-            if (each.permits() > callersLimit) {
-                callers.refuse(each);
-            }
+    /** Changes the limit of all waiting callers. */
+    void setLimit(int latest) {
+        if (latest != limit) {
+            limit = latest;
+            callers.all().stream().filter(caller -> caller.permits() > latest).forEach(callers::refuse);
+            plan();
         }
-        long wait = first == null || isNewLimit || isInRound ? 0 : millisUntilWrite(first.permits(), limit);
+    }
+
+    void add(Caller caller) {
+        if (caller.permits() > limit) {
+            callers.refuse(caller);
+            return;
+        }
+        Caller first = callers.first();
+        callers.add(caller);
+        long wait = first == null || isInRound ? 0 : millisUntilWrite(first.permits(), limit);
         if (wait > 0) {
             delay(caller, wait); // the lane sleeps, and a new plan would cost a look at each caller
         } else {
@@ -135,6 +161,14 @@ final class RateLane {
         callers.remove(caller);
         Caller first = callers.first();
         if (first == null || first.permits() < caller.permits()) {
+            plan();
+        }
+    }
+
+    /** Moves the callers whose limit has changed to the lane for their new limit. */
+    void handOver(RateLimit.Source source, RateLane successor) {
+        if (callers.hasAnyOf(source)) {
+            callers.removeAllOf(source).forEach(successor::add);
             plan();
         }
     }
@@ -166,12 +200,22 @@ final class RateLane {
 
     private boolean delay(Caller caller, long wait) {
         long writeAt = now() + wait;
-        return callers.delay(caller, writeAt, writeAt + 2 * lastWriteMillis + TURN_TIMEOUT.toMillis());
+        return callers.delay(caller, writeAt, writeAt + 2 * lastWriteMillis + CONFLICT_MARGIN_MILLIS);
     }
 
     private long millisUntilWrite(int permits, int callersLimit) {
         RateEstimate last = estimate;
-        return last == null ? 0 : last.millisUntilWrite(permits, callersLimit, now());
+        return last == null ? 0 : millisUntilWrite(last, permits, callersLimit, now());
+    }
+
+    private long millisUntilWrite(RateEstimate last, int permits, int callersLimit, long now) {
+        if (!isScarce) {
+            if (last.millisUntilFree(permits, callersLimit, now) == 0) {
+                return 0;
+            }
+            isScarce = true;
+        }
+        return last.millisUntilFree(permits, callersLimit, now - last.jitter());
     }
 
     private void beginRound() {
@@ -218,17 +262,18 @@ final class RateLane {
     }
 
     private RateEstimate learn(String path, byte @Nullable [] data, Stat stat, @Nullable LeaderClock clock) {
-        long jitter = context.random().nextLong(1 + Math.min(name.period() / RateLog.SLOTS, TURN_TIMEOUT.toMillis()));
+        long jitter = context.random().nextLong(1 + Math.min(name.period() / RateLog.SLOTS, MAX_JITTER_MILLIS));
         RateLog log = RateLog.read(path, data, stat.mtime(), name.period());
         RateEstimate learned = new RateEstimate(path, stat.version(), log, clock, jitter);
         estimate = learned;
+        isScarce = false;
         return learned;
     }
 
     private void write(RateEstimate last, @Nullable Integer ticket, Runnable onConflict) {
         attempts.cancel();
         long sentAt = now();
-        Batch batch = callers.nextBatch(limit, permits -> last.millisUntilWrite(permits, limit, sentAt) == 0);
+        Batch batch = callers.nextBatch(limit, permits -> millisUntilWrite(last, permits, limit, sentAt) == 0);
         if (batch.permits() == 0 && ticket == null) { // the holder of a ticket writes anyway, to pass the turn on
             finishRound();
             return;
@@ -247,42 +292,51 @@ final class RateLane {
             lastWriteMillis = now() - sentAt;
             attempts.succeeded();
             LeaderClock clock = new LeaderClock(sentAt, stat.mtime() - sentAt);
-            if (learn(last.path(), data, stat, clock).log().isGranted() && batch.permits() > 0) {
-                batch.callers().forEach(callers::grant);
+            RateLog log = learn(last.path(), data, stat, clock).log();
+            if (log.isGranted() && batch.permits() > 0) {
+                callers.grant(batch, log.limit() - log.used());
                 // If a write takes longer than permits need to become free, the lane never sleeps.
-                batch.passedOver().forEach(caller -> delay(caller, 1));
+                batch.passedOver().stream().filter(callers::contains).forEach(caller -> delay(caller, 1));
             }
             // Callers that have come back meanwhile are queued in the executor, and should join the next write.
             context.executor().execute(this::finishRound);
         });
     }
 
-    private void drawTicket(RateEstimate last) {
-        then(context.async().set(name.path(), null), drawn -> {
-            int ticket = drawn.version();
-            if (ticket - last.log().servedTicket() > 0) {
-                awaitTurn(ticket);
-            } else { // a restore has begun the versions again, and the log must follow them
-                write(last, ticket, () -> awaitTurn(ticket));
-            }
-        });
+    /** The ticket stops the other writers, so the read travels with it, and they wait for only one round trip. */
+    private void drawTicket(RateEstimate before) {
+        attempts.cancel();
+        CompletableFuture<Stat> drawn = context.async().set(name.path(), null);
+        CompletableFuture<Void> changed = new CompletableFuture<>();
+        read(
+                _ -> changed.complete(null),
+                last -> then(drawn, stat -> {
+                    int ticket = stat.version();
+                    if (ticket - before.log().servedTicket() > 0) {
+                        takeTurn(ticket, last, changed);
+                    } else { // a restore has begun the versions again, and the log must follow them
+                        write(before, ticket, () -> awaitTurn(ticket));
+                    }
+                }));
     }
 
     private void awaitTurn(int ticket) {
         attempts.cancel();
         CompletableFuture<Void> changed = new CompletableFuture<>();
-        read(_ -> changed.complete(null), last -> {
-            Runnable inTurn = () -> write(last, ticket, () -> awaitTurn(ticket));
-            int position = ticket - last.log().servedTicket();
-            if (position < 1) { // the ticket was skipped, and is void
-                write(last, null, () -> drawTicket(last));
-            } else if (position == 1) {
-                inTurn.run();
-            } else {
-                attempts.later(TURN_TIMEOUT, inTurn);
-                then(changed, _ -> awaitTurn(ticket));
-            }
-        });
+        read(_ -> changed.complete(null), last -> takeTurn(ticket, last, changed));
+    }
+
+    private void takeTurn(int ticket, RateEstimate last, CompletableFuture<Void> changed) {
+        Runnable inTurn = () -> write(last, ticket, () -> awaitTurn(ticket));
+        int position = ticket - last.log().servedTicket();
+        if (position < 1) { // the ticket was skipped, and is void
+            write(last, null, () -> drawTicket(last));
+        } else if (position == 1) {
+            inTurn.run();
+        } else {
+            attempts.later(TURN_TIMEOUT, inTurn);
+            then(changed, _ -> awaitTurn(ticket));
+        }
     }
 
     private void finishRound() {
@@ -308,19 +362,42 @@ final class RateLane {
         });
     }
 
-    private void expireIfIdle() {
-        long idle = isInRound || callers.first() != null ? 0 : now() - lastRoundEnd;
+    /**
+     * Removes an idle lane. If all workers of a process wait, no call brings a raised limit, and no write finds that the name
+     * was deleted, so a lane with callers looks for both.
+     */
+    private void maintain() {
+        boolean hasCallers = callers.first() != null;
+        long idle = isInRound || hasCallers ? 0 : now() - lastRoundEnd;
         if (idle >= MAX_IDLE_MILLIS) {
             close();
-        } else {
-            expiry.later(Duration.ofMillis(MAX_IDLE_MILLIS - idle), this::expireIfIdle);
+            return;
+        }
+        maintenance.cancel();
+        maintenance.later(Duration.ofMillis(MAX_IDLE_MILLIS - idle), this::maintain);
+        if (hasCallers) {
+            context.recheck().accept(this);
+            startOverIfDeleted();
+        }
+    }
+
+    /** This is not a round, because a failure must leave the estimate with which the lane refuses callers in an outage. */
+    private void startOverIfDeleted() {
+        RateEstimate last = estimate;
+        if (last != null && !isInRound) {
+            var _ = maintenance.await(context.async().exists(last.path())).thenAccept(log -> {
+                if (log.isEmpty() && !isInRound) {
+                    estimate = null;
+                    plan();
+                }
+            });
         }
     }
 
     private void close() {
         attempts.close();
-        expiry.close();
-        context.removal().accept(name);
+        maintenance.close();
+        context.removal().accept(this);
     }
 
     private long now() {

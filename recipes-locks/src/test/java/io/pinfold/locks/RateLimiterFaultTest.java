@@ -165,6 +165,6 @@ class RateLimiterFaultTest {
         Duration start = ensemble.elapsed();
 
         assertEquals(2, take(process.limiter, 3));
-        assertBetween(100, 199, ensemble.elapsed().minus(start).toMillis());
+        assertBetween(600, 699, ensemble.elapsed().minus(start).toMillis());
     }
 }

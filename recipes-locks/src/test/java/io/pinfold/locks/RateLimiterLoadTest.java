@@ -63,6 +63,24 @@ class RateLimiterLoadTest {
         processes.forEach(process -> assertBetween(all / 5, all / 2, process.permits));
     }
 
+    /** The others always have tickets, so the distant process is never the first in line when it draws its own. */
+    @SimulatedTest(members = 1, seeds = 2)
+    void distantProcessGetsItsTurnsAtABusyName(SimulatedEnsemble ensemble) throws Exception {
+        RateFleet fleet = new RateFleet(ensemble, 1_000_000, SECOND);
+        Instance distant = fleet.start();
+        distant.limiter.acquire();
+        distant.slowDown(Duration.ofMillis(250));
+        for (int i = 0; i < 4; i++) {
+            fleet.start().keepAcquiring();
+        }
+        distant.keepAcquiring();
+
+        int all = fleet.permitsIn(SECOND.multipliedBy(5));
+
+        assertBetween(3, 5, distant.permits);
+        assertTrue(all > 100, all + " permits");
+    }
+
     @SimulatedTest(members = 1)
     void permitsDoNotGoToCallersThatHaveJustGivenUp(SimulatedEnsemble ensemble) throws Exception {
         assertLimitIsUsedWithTimeout(ensemble, Duration.ofMillis(100));

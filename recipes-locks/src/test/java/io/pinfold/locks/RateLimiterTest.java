@@ -78,7 +78,7 @@ class RateLimiterTest {
     @SimulatedTest(members = 1)
     void refusalTellsALowerBoundOfTheWaitWithoutARequest(SimulatedEnsemble ensemble) throws Exception {
         Instance process = new RateFleet(ensemble, 3, MINUTE).start();
-        assertEquals(new RateDecision(true, Duration.ZERO), process.limiter.decide());
+        assertEquals(new RateDecision(true, Duration.ZERO, 2), process.limiter.decide());
         ensemble.advance(Duration.ofSeconds(20));
         process.limiter.acquire(2);
         process.requests = 0;
@@ -89,10 +89,23 @@ class RateLimiterTest {
         assertFalse(one.isGranted() || two.isGranted());
         assertBetween(39_900, 40_000, one.retryAfter().toMillis());
         assertBetween(59_900, 60_000, two.retryAfter().toMillis());
-        assertEquals(new RateDecision(false, MINUTE), process.limiter.decide(4, Duration.ofDays(1)));
+        assertEquals(new RateDecision(false, MINUTE, 0), process.limiter.decide(4, Duration.ofDays(1)));
         assertEquals(
-                new RateDecision(false, MINUTE), process.limiter.named("new").decide(4, Duration.ZERO));
+                new RateDecision(false, MINUTE, 0), process.limiter.named("new").decide(4, Duration.ZERO));
         assertEquals(0, process.requests);
+    }
+
+    @SimulatedTest(members = 1)
+    void decisionTellsThePermitsThatRemainForAllProcesses(SimulatedEnsemble ensemble) throws Exception {
+        RateFleet fleet = new RateFleet(ensemble, 7, MINUTE);
+        DistributedRateLimiter one = fleet.start().limiter;
+        DistributedRateLimiter other = fleet.start().limiter;
+
+        assertEquals(5, one.decide(2, Duration.ZERO).remaining());
+        assertEquals(1, ensemble.await(other.decideAsync(4, Duration.ZERO)).remaining());
+        assertEquals(0, one.decide(2, Duration.ZERO).remaining(), "after a refusal");
+        ensemble.advance(MINUTE.plus(SECOND));
+        assertEquals(6, one.decide().remaining());
     }
 
     @SimulatedTest(members = 1)
@@ -182,7 +195,7 @@ class RateLimiterTest {
         ensemble.advance(SECOND);
 
         assertInstanceOf(IllegalArgumentException.class, large.exceptionNow());
-        assertEquals(new RateDecision(false, MINUTE), timed.resultNow());
+        assertEquals(new RateDecision(false, MINUTE, 0), timed.resultNow());
         assertFalse(small.isDone());
         ensemble.await(small);
         assertFalse(limiter.tryAcquire());

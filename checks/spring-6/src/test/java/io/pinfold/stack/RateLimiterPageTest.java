@@ -86,12 +86,13 @@ class RateLimiterPageTest {
     void publishedPlanBlocksATenant(PinfoldClient client) throws Exception {
         try (var application = new LiveApplication(client, Limits.class)) {
             Quotes quotes = new Quotes(application.context().getBean(DistributedRateLimiter.class));
-            assertThat(quotes.quote("acme").getBody()).isEqualTo("42");
+            assertThat(quotes.quote("ada@example.org").getBody()).isEqualTo("42");
 
-            application.set("plans/tenants/acme", "0");
+            application.set("plans/tenants[ada@example.org]", "0");
 
-            await().until(() -> quotes.quote("acme").getStatusCode().value() == 429);
-            await().until(() -> "61".equals(quotes.quote("acme").getHeaders().getFirst("Retry-After")));
+            await().until(() -> quotes.quote("ada@example.org").getStatusCode().value() == 429);
+            await().until(() ->
+                    "61".equals(quotes.quote("ada@example.org").getHeaders().getFirst("Retry-After")));
             assertThat(quotes.quote("globex").getBody()).isEqualTo("42");
         }
     }

@@ -10,19 +10,22 @@ import org.jspecify.annotations.Nullable;
  * clock. Immutable.
  *
  * <p><b>Each write stores the log that it replaces and one request, which is granted only if it fits into the limit at
- * the write's {@code mtime}.</b> Every reader computes that decision, so {@link #read} is part of the stored format.
+ * the write's {@code mtime}.</b> Every reader computes that decision, so it is part of the stored format. How
+ * entries are merged is not, as long as no permit moves to an earlier time: release 3.0.0 merges all entries of a slot.
  *
  * <p>The data has the number of the format in one byte; the last ticket served, the requested permits and the writer's
  * limit in four bytes each; and 33 pairs of a time and a number of permits, padded with zeros. Its size never changes,
  * so it can be written at the server's data limit.
  */
 public final class RateLog {
-    /** The number of slots in a period. The permits of a slot share an entry, and count from the latest of them. */
+    /** The number of slots in a period. A full log prefers to merge entries of the same slot. */
     public static final int SLOTS = 32;
 
     private static final byte FORMAT = 1;
     /** A period can overlap one more slot than it has. */
-    private static final int SIZE = 1 + 3 * Integer.BYTES + (SLOTS + 1) * (Long.BYTES + Integer.BYTES);
+    private static final int MAX_ENTRIES = SLOTS + 1;
+
+    private static final int SIZE = 1 + 3 * Integer.BYTES + MAX_ENTRIES * (Long.BYTES + Integer.BYTES);
 
     private record Entry(long time, int permits) {}
 
@@ -33,6 +36,7 @@ public final class RateLog {
     /** The permits that count at the time of the write, oldest first. */
     private final List<Entry> entries = new ArrayList<>();
 
+    private final int used;
     private final boolean isGranted;
 
     private RateLog(String path, ByteBuffer in, long time, long period) {
@@ -41,7 +45,7 @@ public final class RateLog {
         this.servedTicket = in.getInt();
         int requested = in.getInt();
         this.limit = in.getInt();
-        long used = 0;
+        long stored = 0;
         for (long previous = 0; in.hasRemaining(); ) {
             long grantedAt = in.getLong();
             int permits = in.getInt();
@@ -50,17 +54,24 @@ public final class RateLog {
             }
             previous = Math.max(previous, grantedAt);
             if (grantedAt >= time - period) {
-                used += permits;
+                stored += permits;
                 // A time in the future shows that the leader's clock was set back.
                 append(Math.min(grantedAt, time), permits);
             }
         }
-        if (requested < 0 || limit < 0 || used > Integer.MAX_VALUE) {
+        if (requested < 0 || limit < 0 || stored > Integer.MAX_VALUE) {
             throw foreign(path);
         }
-        this.isGranted = used + requested <= limit;
+        this.isGranted = stored + requested <= limit;
+        this.used = (int) stored + (isGranted ? requested : 0);
         if (isGranted) {
             append(time, requested);
+        }
+        if (entries.size() > MAX_ENTRIES) {
+            int first = pairToMerge();
+            int moved = entries.remove(first).permits();
+            Entry later = entries.get(first);
+            entries.set(first, new Entry(later.time(), moved + later.permits()));
         }
     }
 
@@ -68,10 +79,35 @@ public final class RateLog {
         if (permits == 0) {
             return;
         }
-        long slot = Math.ceilDiv(period, SLOTS);
-        boolean sharesSlot = !entries.isEmpty() && entries.getLast().time() / slot == grantedAt / slot;
+        boolean isSameTime = !entries.isEmpty() && entries.getLast().time() == grantedAt;
         entries.add(new Entry(
-                grantedAt, permits + (sharesSlot ? entries.removeLast().permits() : 0)));
+                grantedAt, permits + (isSameTime ? entries.removeLast().permits() : 0)));
+    }
+
+    /**
+     * {@return the index of the first of two neighbouring entries, whose permits will count from the time of the second}
+     *
+     * <p>Only the oldest entry can contain permits that should no longer count. A merged entry has at most a tenth of all
+     * permits, so a caller within nine tenths of its limit is never refused. Such a pair exists, because the entries form
+     * 17 disjoint pairs. The best one keeps the fewest permits for the shortest time. A merge across slots costs extra,
+     * because repeating it would carry permits forward for longer than a slot.
+     */
+    private int pairToMerge() {
+        long slot = Math.ceilDiv(period, SLOTS);
+        int tenth = used / 10;
+        int best = 0;
+        double lowestCost = Double.MAX_VALUE;
+        for (int i = 0; i < entries.size() - 1; i++) {
+            Entry earlier = entries.get(i);
+            Entry later = entries.get(i + 1);
+            double crossing = earlier.time() / slot == later.time() / slot ? 0 : (double) tenth * slot;
+            double cost = (double) earlier.permits() * (later.time() - earlier.time()) + crossing;
+            if (earlier.permits() + later.permits() <= tenth && cost < lowestCost) {
+                best = i;
+                lowestCost = cost;
+            }
+        }
+        return best;
     }
 
     /** {@return the data of a new log} */
@@ -151,7 +187,7 @@ public final class RateLog {
 
     /** {@return the permits that counted at the time of the last write, including its own} */
     public int used() {
-        return entries.stream().mapToInt(Entry::permits).sum();
+        return used;
     }
 
     /** {@return whether the request of the last write was granted} */

@@ -76,6 +76,33 @@ class RateLogTest {
         }
     }
 
+    /** Bursts and pauses of random lengths, so that entries of all sizes and distances are merged. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 10, 33, 34, 40, 100, 1000})
+    void callerWithinNineTenthsIsGrantedAndSmallLimitsAreExact(int limit) {
+        long period = 3_600_000;
+        Random random = new Random(limit);
+        NavigableMap<Long, Integer> granted = new TreeMap<>();
+        RateLog log = empty(period);
+        long time = NOW;
+        long maxGap = 1;
+        for (int i = 0; i < 10_000; i++) {
+            maxGap = random.nextInt(1 + limit / 4) == 0 ? 1 + (8 * period / limit >> random.nextInt(12)) : maxGap;
+            time += random.nextLong(maxGap + 1);
+            int permits = 1 + random.nextInt(1 + limit / 100);
+
+            log = after(log, permits, limit, time, period);
+
+            granted.headMap(time - period).clear();
+            int wanted =
+                    permits + granted.values().stream().mapToInt(each -> each).sum();
+            if (wanted > limit || wanted <= (limit <= 33 ? limit : limit * 9 / 10)) {
+                assertEquals(wanted <= limit, log.isGranted(), "request " + i + " for a total of " + wanted);
+            }
+            granted.merge(time, log.isGranted() ? permits : 0, Integer::sum);
+        }
+    }
+
     @Test
     void permitsFromTheFutureCountForOnePeriod() {
         RateLog ahead = after(empty(1000), 5, 5, NOW + 3_600_000, 1000);

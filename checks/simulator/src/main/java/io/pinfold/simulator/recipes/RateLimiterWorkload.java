@@ -9,12 +9,16 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Programs that ask a rate limiter for more permits than it has, and are paused and killed during their calls. Some calls
- * use a new name, which starts a sweep. Confined to the simulation thread.
+ * use a new name, which starts a sweep. Each program has a limiter with a fixed limit, and one whose function gives a lower
+ * limit. Confined to the simulation thread.
  */
 final class RateLimiterWorkload implements RecipeWorkload {
     private static final String PATH = "/limits/partner";
+    /** The limit and the period of a small run. A large run has more grants in a period than the log has entries. */
     private static final int LIMIT = 8;
+
     private static final Duration PERIOD = Duration.ofMillis(500);
+    private static final int LARGE_SCALE = 7;
     private static final int PROGRAMS = 3;
     private static final int CALLERS = 2;
 
@@ -25,14 +29,20 @@ final class RateLimiterWorkload implements RecipeWorkload {
     /** Whether callers wait for permits. Only short calls show exactly when a permit was granted. */
     private final boolean waits;
 
+    private final int limit;
+    private final Duration period;
+
     private int names;
 
     private record Call(ProgramRun run, CompletableFuture<?> result) {}
 
     RateLimiterWorkload(WorkloadContext context) {
         this.context = context;
-        this.checker = new RateChecker(
-                context.environment(), RatePaths.directory(PATH, PERIOD.toMillis()), LIMIT, PERIOD.toMillis());
+        int scale = context.environment().below("rate.large", 3) == 0 ? LARGE_SCALE : 1;
+        this.limit = LIMIT * scale;
+        this.period = PERIOD.multipliedBy(scale);
+        this.checker =
+                new RateChecker(context.environment(), RatePaths.directory(PATH, period.toMillis()), period.toMillis());
         this.waits = context.environment().below("rate.waits", 2) == 0;
         for (int i = 0; i < PROGRAMS; i++) {
             programs.add(new Program(context.environment(), "caller" + i, this::begin));
@@ -40,13 +50,15 @@ final class RateLimiterWorkload implements RecipeWorkload {
     }
 
     private void begin(ProgramRun run) {
-        DistributedRateLimiter limiter = DistributedRateLimiter.at(run.client(), PATH, LIMIT, PERIOD);
+        DistributedRateLimiter fixed = DistributedRateLimiter.at(run.client(), PATH, limit, period);
         for (int i = 0; i < CALLERS; i++) {
-            call(run, limiter);
+            call(run, fixed, limit);
         }
+        int lower = limit * 3 / 4;
+        call(run, DistributedRateLimiter.at(run.client(), PATH, _ -> lower, period), lower);
     }
 
-    private void call(ProgramRun run, DistributedRateLimiter limiter) {
+    private void call(ProgramRun run, DistributedRateLimiter limiter, int ownLimit) {
         if (run.isCalm()) {
             return;
         }
@@ -61,9 +73,9 @@ final class RateLimiterWorkload implements RecipeWorkload {
         var _ = result.whenComplete((answer, failure) -> {
             unfinished.remove(call);
             if (failure == null && !Boolean.FALSE.equals(answer)) {
-                checker.granted(run.holder(), begun, permits);
+                checker.granted(run.holder(), begun, permits, ownLimit);
             }
-            run.within("rest", 150, () -> call(run, limiter));
+            run.within("rest", 150, () -> call(run, limiter, ownLimit));
         });
         disturb(run, result);
     }
