@@ -3,6 +3,7 @@ package io.pinfold.framework;
 import io.pinfold.client.Blocking;
 import io.pinfold.client.ClientObserver;
 import io.pinfold.client.ClientRuntime;
+import io.pinfold.internal.core.RuntimeInternals;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -14,7 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** A clock, timers and an executor that the test controls. Confined to one thread. */
-final class VirtualTime implements ClientRuntime {
+final class VirtualTime implements ClientRuntime, RuntimeInternals {
     private final Map<Class<?>, Object> shared = new HashMap<>();
     ClientObserver observer = ClientObserver.NONE;
 
@@ -41,6 +42,21 @@ final class VirtualTime implements ClientRuntime {
 
     @Override
     public Executor callbackExecutor() {
+        return tasks::add;
+    }
+
+    @Override
+    public Runnable scheduleOnLoop(Duration delay, Runnable task) {
+        return schedule(delay, task)::cancel;
+    }
+
+    @Override
+    public Executor leaseExecutor() {
+        return tasks::add;
+    }
+
+    @Override
+    public Executor noticeExecutor() {
         return tasks::add;
     }
 

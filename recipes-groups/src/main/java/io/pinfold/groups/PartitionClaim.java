@@ -12,6 +12,7 @@ import io.pinfold.framework.PlaceNames;
 import io.pinfold.framework.PlaceTerms;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.SharedFuture;
+import io.pinfold.internal.HolderListeners;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.lease.LeasedWork;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +47,7 @@ final class PartitionClaim {
             String path,
             String member,
             SerialExecutor executor,
-            SerialExecutor callbacks,
+            HolderListeners callbacks,
             LeaseRunner runner,
             OwnedResources owned,
             Consumer<Partition> onAssigned,
@@ -58,6 +59,8 @@ final class PartitionClaim {
         final LeasedWork work;
         /** Whether its revocation has begun. Late callbacks of this period then have no effect. */
         boolean revoked;
+        /** Whether the user has the resource; confined to the executor of the listeners. */
+        boolean assigned;
 
         Owned(Partition partition, LeasedWork work) {
             this.partition = partition;
@@ -71,8 +74,6 @@ final class PartitionClaim {
     private final BackgroundWork work;
     private @Nullable Contention attempt;
     private @Nullable Owned lease;
-    /** Whether the user has the resource; confined to the executor of the listeners. */
-    private boolean assigned;
 
     /** Completes when the resource is neither owned nor requested; replaced for each new request. */
     private CompletableFuture<Void> idle = CompletableFuture.completedFuture(null);
@@ -146,7 +147,10 @@ final class PartitionClaim {
                 new Owned(new Partition(resource, granted), context.runner().begin(granted));
         lease = place;
         assign(place);
-        SharedFuture.beforeCallers(granted.lost(), why -> context.executor().execute(() -> revoke(place)));
+        SharedFuture.beforeCallers(granted.lost(), why -> {
+            context.callbacks().notice(() -> end(place)); // the partitioner's steps may be waiting for a callback thread
+            context.executor().execute(() -> revoke(place));
+        });
         acquireOrRelease();
     }
 
@@ -179,7 +183,7 @@ final class PartitionClaim {
     private boolean begin(Owned place) {
         try {
             boolean started = place.work.tryRun(() -> {
-                assigned = true;
+                place.assigned = true;
                 context.owned().add(place.partition);
                 context.onAssigned().accept(place.partition);
             });
@@ -211,8 +215,8 @@ final class PartitionClaim {
     }
 
     private void end(Owned place) {
-        if (assigned) {
-            assigned = false;
+        if (place.assigned) {
+            place.assigned = false;
             Runnable listener = () -> context.onRevoking().accept(place.partition);
             context.owned().revoke(resource, () -> place.work.runCleanup(listener));
         }

@@ -5,6 +5,7 @@ import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
+import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.SharedFuture;
 import io.pinfold.framework.Waiting;
 import io.pinfold.internal.Futures;
@@ -163,7 +164,8 @@ public final class JobRun implements AutoCloseable {
                         lease.lost(),
                         why -> { // for example because the client was closed, and its timers with it
                             later.cancel();
-                            giveBack.run();
+                            // This completes the caller's future, so it must leave the lease's thread.
+                            new SerialExecutor(client.runtime().callbackExecutor()).execute(giveBack);
                         });
             }
         }

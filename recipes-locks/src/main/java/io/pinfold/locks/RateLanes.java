@@ -9,8 +9,9 @@ import io.pinfold.client.UserCode;
 import io.pinfold.framework.PendingAcquire;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.internal.ClosedClient;
+import io.pinfold.internal.Internals;
 import io.pinfold.internal.core.InlineBudget;
-import io.pinfold.internal.core.LoopScheduler;
+import io.pinfold.internal.core.RuntimeInternals;
 import io.pinfold.locks.RateCallers.Caller;
 import java.util.List;
 import java.util.Map;
@@ -41,8 +42,7 @@ final class RateLanes {
         this.client = client;
         this.executor = new SerialExecutor(inline);
         this.rechecks = new SerialExecutor(runtime.callbackExecutor());
-        LoopScheduler timers =
-                runtime instanceof LoopScheduler loop ? loop : (delay, task) -> runtime.schedule(delay, task)::cancel;
+        RuntimeInternals timers = Internals.of(runtime);
         AsyncClient async = client.async(executor);
         this.context = new RateLane.Context(
                 runtime,

@@ -92,6 +92,16 @@ final class PausableEnvironment implements ClientEnvironment {
     }
 
     @Override
+    public Executor leaseSteps() {
+        return real.leaseSteps();
+    }
+
+    @Override
+    public Executor notices() {
+        return real.notices();
+    }
+
+    @Override
     public long randomLong() {
         return real.randomLong();
     }

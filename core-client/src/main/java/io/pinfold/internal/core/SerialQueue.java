@@ -89,6 +89,11 @@ public final class SerialQueue implements Executor {
         return !tasks.isEmpty();
     }
 
+    /** {@return whether a turn is due, and no thread has begun it} */
+    public boolean isWaitingForThread() {
+        return isTurnDue.get();
+    }
+
     private void run(Runnable task) {
         try {
             runner.accept(task);

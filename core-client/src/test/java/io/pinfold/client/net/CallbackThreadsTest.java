@@ -4,14 +4,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.client.net.CallbackThreads.Growth;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.nio.channels.Selector;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,13 +30,15 @@ class CallbackThreadsTest {
     /** Whether the process has as many threads as it may. */
     private final AtomicBoolean isFull = new AtomicBoolean();
 
-    private final CallbackThreads threads = new CallbackThreads(2, 8, looks::add, this::start);
+    private final CallbackThreads threads = pool(8, Growth.WHEN_STALLED);
+    private final AtomicBoolean isComputing = new AtomicBoolean(true);
     private final Semaphore begun = new Semaphore(0);
     private final Semaphore letGo = new Semaphore(0);
 
     @AfterEach
     void letAllGo() {
         letGo.release(1000);
+        isComputing.set(false);
     }
 
     @Test
@@ -121,6 +130,92 @@ class CallbackThreadsTest {
         threads.runWaiting();
 
         assertTrue(done.await(60, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void computingCallbacksCauseOnlySingleThreadsAtGrowingIntervals() throws Exception {
+        CallbackThreads pool = pool(2, Growth.WHEN_STALLED);
+        for (int i = 0; i < 8; i++) {
+            pool.execute(() -> {
+                begun.release();
+                while (isComputing.get()) {
+                    Thread.onSpinWait();
+                }
+            });
+        }
+        begun.acquire(2);
+
+        checkIntervalsPass(CallbackThreads.CHECKS_PER_SECOND - 1);
+        assertEquals(2, pool.count());
+        checkIntervalPasses();
+        begun.acquire();
+        checkIntervalsPass(2 * CallbackThreads.CHECKS_PER_SECOND - 1);
+        assertEquals(3, pool.count());
+        checkIntervalPasses();
+        assertEquals(4, pool.count());
+    }
+
+    @Test
+    void callbacksThatWaitInNativeCodeCauseMoreThreads() throws Exception {
+        CallbackThreads pool = pool(2, Growth.WHEN_STALLED);
+        try (Selector first = Selector.open();
+                Selector second = Selector.open()) {
+            Set<Thread> waiting = ConcurrentHashMap.newKeySet();
+            for (Selector selector : List.of(first, second)) {
+                pool.execute(new FutureTask<>(() -> waiting.add(Thread.currentThread()) && selector.select() > 0));
+            }
+            ThreadMXBean jvm = ManagementFactory.getThreadMXBean();
+            Awaitility.await()
+                    .until(() -> waiting.size() == 2
+                            && waiting.stream()
+                                    .allMatch(thread -> jvm.getThreadInfo(thread.threadId()).isInNative()));
+            pool.execute(begun::release);
+
+            checkIntervalsPass(CallbackThreads.CHECKS_PER_SECOND - 1);
+
+            assertTrue(begun.tryAcquire(60, TimeUnit.SECONDS));
+        }
+    }
+
+    @Test
+    void poolForNoticesGrowsAlthoughTasksFinish() throws Exception {
+        CallbackThreads pool = pool(8, Growth.WHEN_TASKS_WAIT);
+        for (int i = 0; i < 4; i++) {
+            pool.execute(() -> {
+                begun.release();
+                letGo.acquireUninterruptibly();
+            });
+        }
+        begun.acquire(2);
+        letGo.release();
+        begun.acquire();
+
+        checkIntervalPasses();
+
+        assertTrue(begun.tryAcquire(60, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void taskGoesToTheOtherExecutorOnlyIfNoThreadCanStart() throws Exception {
+        Queue<Runnable> other = new ConcurrentLinkedQueue<>();
+        Runnable task = begun::release;
+        isFull.set(true);
+        threads.executeOr(other::add, task);
+        isFull.set(false);
+        threads.executeOr(other::add, task);
+
+        begun.acquire();
+        assertEquals(List.of(task), List.copyOf(other));
+    }
+
+    private CallbackThreads pool(int maxComputing, Growth growth) {
+        return new CallbackThreads(2, 8, maxComputing, growth, looks::add, this::start);
+    }
+
+    private void checkIntervalsPass(int count) {
+        for (int i = 0; i < count; i++) {
+            checkIntervalPasses();
+        }
     }
 
     private Thread start(Runnable task) {

@@ -92,6 +92,16 @@ final class CountingEnvironment implements ClientEnvironment {
     }
 
     @Override
+    public Executor leaseSteps() {
+        return real.leaseSteps();
+    }
+
+    @Override
+    public Executor notices() {
+        return real.notices();
+    }
+
+    @Override
     public Executor workers() {
         return real.workers();
     }
