@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class Comparison implements AutoCloseable {
     private static final OperatingSystemMXBean OS =
             (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+
+    /** Only ends a setup that hangs. */
+    private static final Duration SETUP_LIMIT = Duration.ofMinutes(10);
 
     private final Map<Product, Servers> servers = new EnumMap<>(Product.class);
     private final RecipesCommand options;
@@ -138,9 +142,12 @@ final class Comparison implements AutoCloseable {
         }
         Servers used = server;
         String path = "/recipe-" + ++opened;
+        CountDownLatch setupEnded = new CountDownLatch(1);
         FutureTask<Void> task = new FutureTask<>(() -> {
             Round round = new Round();
             try (Trial trial = opening.on(used.addresses(), path)) {
+                trial.setUp(round);
+                setupEnded.countDown();
                 long clients = OS.getProcessCpuTime();
                 Duration before = used.processorTime();
                 trial.run(round);
@@ -149,19 +156,24 @@ final class Comparison implements AutoCloseable {
                         OS.getProcessCpuTime() - clients,
                         used.processorTime().minus(before).toNanos());
                 trial.retainedHeap().ifPresent(into.heapBytes);
+            } finally {
+                setupEnded.countDown();
             }
             return null;
         });
         Thread thread = new Thread(task, path);
         thread.setDaemon(true);
         thread.start();
+        boolean isSetUp = setupEnded.await(SETUP_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
         try {
-            task.get(options.limit().toNanos(), TimeUnit.NANOSECONDS);
+            task.get(isSetUp ? options.limit().toNanos() : 0, TimeUnit.NANOSECONDS);
             return "";
         } catch (TimeoutException e) {
             task.cancel(true);
             thread.join(options.limit()); // closing thousands of contenders would slow down the next pair
-            return "did not end within " + options.limit().toSeconds() + " s";
+            return isSetUp
+                    ? "did not end within " + options.limit().toSeconds() + " s"
+                    : "was not set up within " + SETUP_LIMIT.toSeconds() + " s";
         } catch (ExecutionException e) {
             return "failed: " + e.getCause();
         }

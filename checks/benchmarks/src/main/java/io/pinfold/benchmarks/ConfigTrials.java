@@ -16,10 +16,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.cache.CuratorCache;
 import org.apache.curator.framework.recipes.cache.CuratorCacheListener;
-import org.apache.curator.retry.RetryForever;
 
 /**
  * The speed at which configurations follow the server, compared with Curator's cache, on both servers; see
@@ -69,7 +67,7 @@ final class ConfigTrials {
             this.path = path;
             this.caches = caches;
             this.times = times;
-            this.writer = PinfoldClient.connect(servers);
+            this.writer = Connected.pinfold(servers);
             writer.create(path, new byte[0]);
             writer.create(path + "/key", new byte[0]);
             this.opened = opening.open(servers, path, caches, seen);
@@ -98,7 +96,7 @@ final class ConfigTrials {
         List<AutoCloseable> opened = new ArrayList<>();
         List<PinfoldClient> clients = new ArrayList<>();
         for (int i = 0; i < Math.min(MOST_CLIENTS, count); i++) {
-            clients.add(PinfoldClient.connect(servers));
+            clients.add(Connected.pinfold(servers));
         }
         opened.addAll(clients);
         for (int i = 0; i < count; i++) {
@@ -113,7 +111,7 @@ final class ConfigTrials {
         List<AutoCloseable> opened = new ArrayList<>();
         List<CuratorFramework> clients = new ArrayList<>();
         for (int i = 0; i < Math.min(MOST_CLIENTS, count); i++) {
-            clients.add(curator(servers));
+            clients.add(Connected.curator(servers));
         }
         opened.addAll(clients);
         for (int i = 0; i < count; i++) {
@@ -134,7 +132,7 @@ final class ConfigTrials {
 
     private Trial ourLoad(String servers, String path) {
         fill(servers);
-        PinfoldClient client = PinfoldClient.connect(servers);
+        PinfoldClient client = Connected.pinfold(servers);
         return loading(List.of(client), () -> {
             try (ConfigTree tree = ConfigTree.at(client, "/cold")) {
                 return tree.ready().join().keys().size();
@@ -144,7 +142,7 @@ final class ConfigTrials {
 
     private Trial curatorsLoad(String servers, String path) {
         fill(servers);
-        CuratorFramework client = curator(servers);
+        CuratorFramework client = Connected.curator(servers);
         return loading(List.of(client), () -> {
             try (CuratorCache cache = CuratorCache.build(client, "/cold")) {
                 CountDownLatch loaded = new CountDownLatch(1);
@@ -182,7 +180,7 @@ final class ConfigTrials {
         if (!filled.add(servers)) {
             return;
         }
-        try (PinfoldClient client = PinfoldClient.connect(servers)) {
+        try (PinfoldClient client = Connected.pinfold(servers)) {
             client.create("/cold", new byte[0]);
             byte[] value = new byte[100];
             for (int d = 0; d < DIRECTORIES; d++) {
@@ -194,12 +192,6 @@ final class ConfigTrials {
                 client.async().multi(ops).join();
             }
         }
-    }
-
-    private static CuratorFramework curator(String servers) {
-        CuratorFramework client = CuratorFrameworkFactory.newClient(servers, 30_000, 30_000, new RetryForever(50));
-        client.start();
-        return client;
     }
 
     private static void closeAll(List<AutoCloseable> opened) {

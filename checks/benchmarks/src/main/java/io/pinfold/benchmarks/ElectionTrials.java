@@ -208,7 +208,7 @@ final class ElectionTrials {
         private final PinfoldClient client;
 
         Stands(String servers) {
-            client = PinfoldClient.connect(servers);
+            client = Connected.pinfold(servers);
         }
 
         void await(String path, int count) {
@@ -229,7 +229,8 @@ final class ElectionTrials {
         private final PinfoldClient client;
 
         Pinfold(String servers) {
-            client = PinfoldClient.builder(servers).sessionTimeout(SESSION).build();
+            client = Connected.pinfold(
+                    PinfoldClient.builder(servers).sessionTimeout(SESSION).build());
         }
 
         @Override
@@ -261,8 +262,8 @@ final class ElectionTrials {
 
         Curator(String servers) {
             int millis = (int) SESSION.toMillis();
-            client = CuratorFrameworkFactory.newClient(servers, millis, millis, new RetryForever(50));
-            client.start();
+            client =
+                    Connected.curator(CuratorFrameworkFactory.newClient(servers, millis, millis, new RetryForever(50)));
         }
 
         @Override

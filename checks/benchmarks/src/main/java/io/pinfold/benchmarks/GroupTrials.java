@@ -11,13 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.cache.CuratorCache;
 import org.apache.curator.framework.recipes.cache.CuratorCacheListener;
 import org.apache.curator.framework.recipes.nodes.PersistentNode;
-import org.apache.curator.retry.RetryForever;
 import org.apache.curator.utils.CloseableUtils;
 import org.apache.zookeeper.CreateMode;
 
@@ -25,6 +24,8 @@ import org.apache.zookeeper.CreateMode;
 final class GroupTrials {
     private static final int PROCESSES = 10;
     private static final int MEMBERS = 1000;
+    /** Curator's double barrier can hang. Such a pass counts with its timeout, which leaves the median as it is. */
+    private static final int CURATOR_TIMEOUT_SECONDS = 5;
 
     private GroupTrials() {}
 
@@ -54,7 +55,7 @@ final class GroupTrials {
     private static List<Walker> ours(String servers, int count) {
         List<Walker> walkers = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            PinfoldClient client = PinfoldClient.connect(servers);
+            PinfoldClient client = Connected.pinfold(servers);
             walkers.add(new Walker(
                     path -> DistributedDoubleBarrier.at(client, path, count)
                             .enter()
@@ -67,23 +68,19 @@ final class GroupTrials {
     private static List<Walker> curators(String servers, int count) {
         List<Walker> walkers = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            CuratorFramework client = curator(servers);
+            CuratorFramework client = Connected.curator(servers);
             walkers.add(new Walker(
                     path -> {
                         var barrier = new org.apache.curator.framework.recipes.barriers.DistributedDoubleBarrier(
                                 client, path, count);
-                        barrier.enter();
-                        barrier.leave();
+                        if (!barrier.enter(CURATOR_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                                || !barrier.leave(CURATOR_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                            System.err.println("A party of Curator has timed out at " + path);
+                        }
                     },
                     client::close));
         }
         return walkers;
-    }
-
-    private static CuratorFramework curator(String servers) {
-        CuratorFramework client = CuratorFrameworkFactory.newClient(servers, 30_000, 30_000, new RetryForever(50));
-        client.start();
-        return client;
     }
 
     /** Each client is a thread; measures the time from the start until all have left. */
@@ -154,7 +151,7 @@ final class GroupTrials {
 
         OurGroup(String servers, String path) {
             for (int i = 0; i < PROCESSES; i++) {
-                PinfoldClient client = PinfoldClient.connect(servers);
+                PinfoldClient client = Connected.pinfold(servers);
                 clients.add(client);
                 Group<String> group = Group.at(client, path, Codec.TEXT);
                 groups.add(group);
@@ -193,7 +190,7 @@ final class GroupTrials {
         CuratorsGroup(String servers, String path) throws Exception {
             this.path = path;
             for (int i = 0; i < PROCESSES; i++) {
-                CuratorFramework client = curator(servers);
+                CuratorFramework client = Connected.curator(servers);
                 clients.add(client);
                 CuratorCache cache = CuratorCache.build(client, path);
                 CountDownLatch ready = new CountDownLatch(1);

@@ -15,8 +15,8 @@ import org.apache.curator.framework.recipes.queue.QueueBuilder;
 import org.apache.curator.retry.RetryOneTime;
 
 /**
- * An occasional put into a queue with the default capacity, until the server has answered. The link is so slow that the
- * duration shows the number of round trips.
+ * An occasional put into a queue without a capacity, as Curator's is, until the server has answered. The link is so slow that
+ * the duration shows the number of round trips. The default capacity costs a second one.
  */
 final class IdlePutTrial implements Trial {
     private static final Duration ROUND_TRIP = Duration.ofMillis(100);
@@ -49,14 +49,14 @@ final class IdlePutTrial implements Trial {
     }
 
     private static Producer pinfold(String servers, String path) {
-        PinfoldClient client = PinfoldClient.connect(servers);
-        WorkQueue<String> queue = WorkQueue.at(client, path, Codec.TEXT);
+        PinfoldClient client = Connected.pinfold(servers);
+        WorkQueue<String> queue =
+                WorkQueue.builder(client, path, Codec.TEXT).maxItems(0).build();
         return new Producer(() -> queue.put(PAYLOAD), client::close);
     }
 
     private static Producer curator(String servers, String path) throws Exception {
-        CuratorFramework client = CuratorFrameworkFactory.newClient(servers, new RetryOneTime(100));
-        client.start();
+        CuratorFramework client = Connected.curator(CuratorFrameworkFactory.newClient(servers, new RetryOneTime(100)));
         DistributedQueue<String> queue = QueueBuilder.builder(client, null, new QueueTrials.Texts(), path)
                 .putInBackground(false)
                 .buildQueue();

@@ -75,7 +75,7 @@ final class KeyedQueueTrial implements Trial {
     private KeyedQueueTrial(String servers, String path, int[] keys) {
         this.items = keys.length;
         for (int i = 0; i < CONSUMERS; i++) {
-            clients.add(PinfoldClient.connect(servers));
+            clients.add(Connected.pinfold(servers));
             queues.add(WorkQueue.builder(clients.get(i), path, Codec.INT_TEXT)
                     .maxItems(0)
                     .redeliveryPause(HANDLING)

@@ -9,7 +9,6 @@ import io.pinfold.framework.Lease;
 import io.pinfold.locks.DistributedLock;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -138,17 +137,20 @@ final class LockTrials {
         public void run(Round round) throws Exception {
             int locks = 5 * TURNS;
             AtomicInteger orders = new AtomicInteger();
-            Callable<Void> thread = () -> {
+            List<Callable<Void>> threads = new ArrayList<>();
+            for (int i = 0; i < THREADS; i++) {
                 Function<String, Turn> contenders = client.contenders();
-                for (int order = orders.getAndIncrement(); order < locks; order = orders.getAndIncrement()) {
-                    contenders.apply(path + "/orders/" + order).hold().close();
-                }
-                return null;
-            };
+                threads.add(() -> {
+                    for (int order = orders.getAndIncrement(); order < locks; order = orders.getAndIncrement()) {
+                        contenders.apply(path + "/orders/" + order).hold().close();
+                    }
+                    return null;
+                });
+            }
             ExecutorService pool = Executors.newFixedThreadPool(THREADS);
             try {
                 long start = System.nanoTime();
-                for (Future<Void> ended : pool.invokeAll(Collections.nCopies(THREADS, thread))) {
+                for (Future<Void> ended : pool.invokeAll(threads)) {
                     ended.get();
                 }
                 round.record(System.nanoTime() - start, locks);
@@ -171,7 +173,12 @@ final class LockTrials {
         private final int contenders;
         private final int turnsOfEach;
         private final String servers;
+        private final List<Thread> threads = new ArrayList<>();
         private int behind;
+        /** The client of the waiters behind the contenders. */
+        private @Nullable PinfoldClient others;
+        /** Keeps the contenders waiting until the measurement begins. */
+        private AutoCloseable first = () -> {};
         /** Guarded by the measured lock. */
         private volatile long released;
 
@@ -191,16 +198,8 @@ final class LockTrials {
         }
 
         @Override
-        public void run(Round round) throws Exception {
-            try (PinfoldClient others = behind > 0 ? PinfoldClient.connect(servers) : null) {
-                run(round, others);
-            }
-        }
-
-        private void run(Round round, @Nullable PinfoldClient others) throws Exception {
-            AutoCloseable first =
-                    others == null ? () -> {} : clients.get(0).contender(path).hold();
-            List<Thread> threads = new ArrayList<>();
+        public void setUp(Round round) throws Exception {
+            first = clients.get(0).contender(path).hold();
             for (int i = 0; i < contenders; i++) {
                 Turn turn = clients.get(i % CLIENTS).contender(path);
                 Thread thread = new Thread(() -> take(turn, round), "contender-" + i);
@@ -208,9 +207,14 @@ final class LockTrials {
                 thread.start();
                 threads.add(thread);
             }
-            if (others != null) {
+            if (behind > 0) {
+                others = Connected.pinfold(servers);
                 queueUpBehind(others);
             }
+        }
+
+        @Override
+        public void run(Round round) throws Exception {
             first.close();
             for (Thread thread : threads) {
                 thread.join();
@@ -249,6 +253,9 @@ final class LockTrials {
 
         @Override
         public void close() {
+            if (others != null) {
+                others.close();
+            }
             ConcurrentClose.all(clients, Client::close);
         }
     }
@@ -267,6 +274,8 @@ final class LockTrials {
         private final String servers;
         private final String path;
         private final int contenders;
+        /** Keeps the contenders waiting until the measurement begins. */
+        private AutoCloseable first = () -> {};
         /** Guarded by the measured lock. */
         private volatile long released;
 
@@ -280,9 +289,9 @@ final class LockTrials {
         }
 
         @Override
-        public void run(Round round) throws Exception {
-            AutoCloseable first = clients.get(0).contender(path).hold();
-            try (PinfoldClient onlooker = PinfoldClient.connect(servers)) {
+        public void setUp(Round round) throws Exception {
+            first = clients.get(0).contender(path).hold();
+            try (PinfoldClient onlooker = Connected.pinfold(servers)) {
                 for (int i = 1; i <= contenders; i++) {
                     Turn turn = clients.get(i % CLIENTS).contender(path);
                     Thread thread = new Thread(() -> take(turn, round), "contender-" + i);
@@ -296,6 +305,10 @@ final class LockTrials {
                     }
                 }
             }
+        }
+
+        @Override
+        public void run(Round round) throws Exception {
             first.close();
             ended.get();
         }
@@ -358,6 +371,7 @@ final class LockTrials {
             client = io.etcd.jetcd.Client.builder()
                     .endpoints("http://" + servers)
                     .build();
+            var _ = client.getKVClient().get(ByteSequence.from("/", UTF_8)).join(); // it connects at its first request
         }
 
         @Override
@@ -390,7 +404,7 @@ final class LockTrials {
         }
 
         Pinfold(String servers, @Nullable MutualTls tls) {
-            client = MutualTls.pinfoldClient(servers, tls).build();
+            client = Connected.pinfold(MutualTls.pinfoldClient(servers, tls).build());
         }
 
         @Override
@@ -417,9 +431,8 @@ final class LockTrials {
         }
 
         Curator(String servers, @Nullable MutualTls tls) {
-            client = CuratorFrameworkFactory.newClient(
-                    servers, 30_000, 30_000, new RetryOneTime(50), MutualTls.zooKeeperClient(tls));
-            client.start();
+            client = Connected.curator(CuratorFrameworkFactory.newClient(
+                    servers, 30_000, 30_000, new RetryOneTime(50), MutualTls.zooKeeperClient(tls)));
         }
 
         @Override

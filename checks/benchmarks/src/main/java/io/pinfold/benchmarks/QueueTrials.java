@@ -12,13 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.queue.DistributedQueue;
 import org.apache.curator.framework.recipes.queue.QueueBuilder;
 import org.apache.curator.framework.recipes.queue.QueueConsumer;
 import org.apache.curator.framework.recipes.queue.QueueSerializer;
 import org.apache.curator.framework.state.ConnectionState;
-import org.apache.curator.retry.RetryOneTime;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +61,7 @@ final class QueueTrials {
             this.inHand = inHand;
             this.items = items;
             for (int i = 0; i < 2 * each; i++) {
-                PinfoldClient client = PinfoldClient.connect(servers);
+                PinfoldClient client = Connected.pinfold(servers);
                 clients.add(client);
                 queues.add(
                         WorkQueue.builder(client, path, Codec.TEXT).maxItems(0).build());
@@ -105,29 +103,29 @@ final class QueueTrials {
 
     private static final class Curator implements Trial {
         private final List<CuratorFramework> clients = new ArrayList<>();
+        private final List<CuratorFramework> consumers = new ArrayList<>();
         private final List<DistributedQueue<String>> producers = new ArrayList<>();
         private final CountDownLatch handled;
-        private final String servers;
         private final String path;
         private final int each;
         private final int items;
 
         Curator(String servers, String path, int each, int items) throws Exception {
-            this.servers = servers;
             this.path = path;
             this.each = each;
             this.items = items;
             this.handled = new CountDownLatch(items);
             for (int i = 0; i < each; i++) {
-                producers.add(queue(null));
+                producers.add(queue(Connected.curator(servers), null));
+                consumers.add(Connected.curator(servers));
             }
         }
 
         @Override
         public void run(Round round) throws Exception {
             long start = System.nanoTime();
-            for (int i = 0; i < each; i++) {
-                queue(new Handling(handled::countDown));
+            for (CuratorFramework consumer : consumers) {
+                queue(consumer, new Handling(handled::countDown));
             }
             for (int i = 0; i < items; i++) {
                 producers.get(i % each).put(PAYLOAD);
@@ -136,10 +134,8 @@ final class QueueTrials {
             round.record(System.nanoTime() - start, items);
         }
 
-        private DistributedQueue<String> queue(@Nullable Handling consumer) throws Exception {
-            CuratorFramework client = CuratorFrameworkFactory.newClient(servers, new RetryOneTime(100));
+        private DistributedQueue<String> queue(CuratorFramework client, @Nullable Handling consumer) throws Exception {
             clients.add(client);
-            client.start();
             QueueBuilder<String> builder = QueueBuilder.builder(client, consumer, new Texts(), path);
             DistributedQueue<String> queue = builder.lockPath(path + "-locks").buildQueue();
             queue.start();

@@ -79,8 +79,7 @@ final class RateLimiterTrial implements Trial {
     }
 
     private static Client pinfold(String servers, String path, Outcome outcome) {
-        PinfoldClient client = PinfoldClient.connect(servers);
-        client.awaitConnected(Duration.ofSeconds(30));
+        PinfoldClient client = Connected.pinfold(servers);
         DistributedRateLimiter limiter = DistributedRateLimiter.at(client, path, outcome.limit, outcome.period);
         return new Client(name -> limiter.named(name)::tryAcquire, client::close);
     }

@@ -29,7 +29,8 @@ final class RecipesCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = DurationConverter.class,
             defaultValue = "60s",
-            description = "When to give up a library that does not come to an end; default 60s.")
+            description =
+                    "When to give up a library that does not finish a round, not counting its setup; default 60s.")
     private Duration limit = Duration.ZERO;
 
     @Option(
@@ -77,6 +78,7 @@ final class RecipesCommand implements Callable<Integer> {
             BacklogTrials.measure(comparison);
             KeyedQueueTrial.measure(comparison);
             ConfigTrials.measure(comparison);
+            CounterTrial.measure(comparison);
             GroupTrials.measure(comparison);
         }
         return 0;

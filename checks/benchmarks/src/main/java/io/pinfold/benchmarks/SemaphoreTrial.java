@@ -61,15 +61,14 @@ final class SemaphoreTrial implements Trial {
     }
 
     private static Client pinfold(String servers, String path, int size) {
-        PinfoldClient client = PinfoldClient.connect(servers);
+        PinfoldClient client = Connected.pinfold(servers);
         DistributedSemaphore semaphore =
                 DistributedSemaphore.builder(client, path).permits(size).build();
         return new Client(semaphore::acquire, client::close);
     }
 
     private static Client curator(String servers, String path, int size) {
-        CuratorFramework client = CuratorFrameworkFactory.newClient(servers, new RetryOneTime(100));
-        client.start();
+        CuratorFramework client = Connected.curator(CuratorFrameworkFactory.newClient(servers, new RetryOneTime(100)));
         return new Client(() -> new InterProcessSemaphoreV2(client, path, size).acquire(), client::close);
     }
 

@@ -5,6 +5,9 @@ import java.util.OptionalLong;
 /** One operation, as one library performs it on one server, with connected clients. Used by one thread. */
 @FunctionalInterface
 interface Trial extends AutoCloseable {
+    /** Does what must come before {@link #run}, in the same thread. Neither the time limit nor the CPU time includes it. */
+    default void setUp(Round round) throws Exception {}
+
     /** Runs the operation several times, and records the duration of each. */
     void run(Round round) throws Exception;
 

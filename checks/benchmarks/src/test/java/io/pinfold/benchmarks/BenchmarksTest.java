@@ -101,6 +101,13 @@ class BenchmarksTest {
     }
 
     @Test
+    void countersOfBothLibrariesAreMeasuredOnBothServers() throws Exception {
+        List<String> rows = run("recipes", "--only", "writers in turn", "--limit", "10m");
+
+        assertEquals(5, rows.size(), rows::toString);
+    }
+
+    @Test
     void recipesOfBothLibrariesAreMeasuredOnBothServers() throws Exception {
         List<String> rows = run("recipes", "--only", "takeover after a close");
 
