@@ -15,14 +15,16 @@ final class BatchTake<T> {
     private static final int WIDTH = 64;
 
     private final ClaimDispatcher<T> dispatcher;
+    private final OwnMarkers markers;
     private final int most;
     private final List<ClaimDelivery<T>> taken = new ArrayList<>();
 
-    BatchTake(ClaimDispatcher<T> dispatcher, int most) {
+    BatchTake(ClaimDispatcher<T> dispatcher, OwnMarkers markers, int most) {
         if (most < 1) {
             throw new IllegalArgumentException("take needs a limit of at least 1 item, not " + most);
         }
         this.dispatcher = dispatcher;
+        this.markers = markers;
         this.most = most;
     }
 
@@ -31,7 +33,10 @@ final class BatchTake<T> {
         dispatcher.begin(Kind.BOUNDED_CALLER).await(timeout).ifPresent(taken::add);
         int wanted = taken.size();
         while (taken.size() == wanted && wanted > 0 && wanted < most && dispatcher.isConnected()) {
-            int width = Math.min(WIDTH, most - wanted);
+            int width = Math.min(Math.min(WIDTH, most - wanted), markers.room());
+            if (width == 0) {
+                break;
+            }
             wanted += width;
             takeAvailable(width);
         }

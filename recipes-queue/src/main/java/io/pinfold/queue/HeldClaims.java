@@ -2,6 +2,7 @@ package io.pinfold.queue;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,8 @@ final class HeldClaims {
     /** The claims that are being returned. There may be thousands of others, which wait for a delay. */
     private final Set<Claim> returning = new LinkedHashSet<>();
 
+    private final Set<Claim> storing = new HashSet<>();
+
     void add(Claim claim) {
         all.add(claim);
         for (String path : claim.requiredZnodes()) {
@@ -29,11 +32,17 @@ final class HeldClaims {
         } else {
             returning.remove(claim);
         }
+        if (claim.isStoring()) {
+            storing.add(claim);
+        } else {
+            storing.remove(claim);
+        }
     }
 
     void remove(Claim claim) {
         all.remove(claim);
         returning.remove(claim);
+        storing.remove(claim);
         for (String path : claim.requiredZnodes()) {
             byZnode.computeIfPresent(path, (same, claims) -> claims.remove(claim) && claims.isEmpty() ? null : claims);
         }
@@ -45,6 +54,11 @@ final class HeldClaims {
      */
     boolean isReturning() {
         return returning.stream().anyMatch(Claim::isReturning);
+    }
+
+    /** {@return whether a claim is going to end as soon as its retry delay is stored} */
+    boolean isStoring() {
+        return !storing.isEmpty();
     }
 
     /** Tells the claims that need a znode that it was deleted. */
