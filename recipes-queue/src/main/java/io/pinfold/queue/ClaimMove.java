@@ -42,6 +42,15 @@ final class ClaimMove {
         LeaseLostException tooLate();
     }
 
+    /**
+     * The put into the other queue.
+     *
+     * @param roomCheck null unless the item becomes a dead letter
+     * @param waits whether to wait while that queue is full
+     * @param isAsync whether it is still sent after that queue was closed
+     */
+    record Put(Envelope envelope, @Nullable RoomCheck roomCheck, PutOptions options, boolean waits, boolean isAsync) {}
+
     private final QueueContext context;
     private final ClaimZnodes claim;
     private final Source source;
@@ -70,14 +79,22 @@ final class ClaimMove {
         this.answer = answer;
     }
 
-    /** Submits the put. {@link Claim#move} describes the parameters. */
-    void start(Item item, Envelope envelope, @Nullable RoomCheck roomCheck, PutOptions options, boolean waits) {
+    /** Submits the put. */
+    void start(Item item, Put put) {
         // The names of Curator's znodes are only unique within their directory.
         String id = context.layout().isFlat() ? context.runtime().newGuid() : item.id();
         send(() -> {
             PendingPut pending = new PendingPut(
-                    target.layout(), id, envelope, List.of(), options, source.removal(), waits, context.now());
-            pending.roomCheck = roomCheck;
+                    target.layout(),
+                    id,
+                    put.envelope(),
+                    List.of(),
+                    put.options(),
+                    source.removal(),
+                    put.waits(),
+                    context.now());
+            pending.roomCheck = put.roomCheck();
+            pending.isAsync = put.isAsync();
             return pending;
         });
     }

@@ -23,7 +23,7 @@ final class DroppedPutLog {
     /** These puts are about to fail together. */
     void report(List<PendingPut> puts, PinfoldException cause) {
         int items = puts.stream()
-                .filter(put -> put.isAsync)
+                .filter(put -> put.isAsync && !put.isAcceptedMove())
                 .mapToInt(PendingPut::size)
                 .sum();
         if (items > 0 && cause instanceof ClientClosedException) {

@@ -4,16 +4,17 @@ import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.shutdown.ActiveWork;
 import io.pinfold.internal.shutdown.Phase;
 import io.pinfold.internal.shutdown.Shutdown;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a closing client wait for the asynchronous puts of one producer. They share a registration, because there may be
+ * Makes a closing client wait for the asynchronous puts of one producer, or for the other asynchronous changes of one queue. They share a registration, because there may be
  * 100,000 of them. Thread-safe.
  */
-final class AcceptedPuts {
-    /** The puts that have overlapped since the producer last had none. It takes no further put once all have ended. */
+final class AcceptedCalls {
+    /** The calls that have overlapped since there last was none. It takes no further call once all have ended. */
     private record Burst(ActiveWork.Entry requests, AtomicInteger unfinished) {
         boolean join() {
             return unfinished.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
@@ -24,20 +25,20 @@ final class AcceptedPuts {
     private final Shutdown shutdown;
     private final AtomicReference<@Nullable Burst> latest = new AtomicReference<>();
 
-    AcceptedPuts(QueueContext context) {
+    AcceptedCalls(QueueContext context) {
         this.context = context;
         this.shutdown = LeaseRunner.shutdown(context.runtime());
     }
 
-    /** Registers a put that the calling thread is about to submit. */
-    void add(PendingPut put) {
+    /** Registers a call of the calling thread, until this future completes. */
+    void add(CompletableFuture<?> done) {
         if (isClientWaiting()
                 && !shutdown.admitsLockedWork()
                 && shutdown.work().current().isEmpty()) {
-            return; // A thread that never stops putting must not keep the client open.
+            return; // A thread that never stops calling must not keep the client open.
         }
         Burst burst = join();
-        var _ = put.done.whenComplete((receipt, failure) -> {
+        var _ = done.whenComplete((result, failure) -> {
             if (burst.unfinished().decrementAndGet() == 0) {
                 context.step(burst.requests()::remove); // A closed producer deletes its znode in the current step.
             }
