@@ -45,6 +45,7 @@ final class TerminalSession {
         try (Terminal terminal = TerminalBuilder.builder()
                 .system(true)
                 .nativeSignals(true)
+                .graphemeCluster(false) // JLine would query the terminal, and discard all input while it waits
                 .dumb(true)
                 .build()) {
             Thread typist = Thread.currentThread();
