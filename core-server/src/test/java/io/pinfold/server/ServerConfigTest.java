@@ -159,7 +159,6 @@ class ServerConfigTest {
                 effect("pinfold.electionTimeout=1000", "PT1S", ServerConfig::electionTimeout),
                 effect("pinfold.heartbeat=20", "PT0.02S", ServerConfig::heartbeat),
                 effect("forceSync=no", "false", ServerConfig::forceSync),
-                effect("server.4=a:2888:3888", "4", ServerConfig::memberId),
                 effect("snapCount=5\\\n  0", "50", ServerConfig::snapCount));
     }
 
@@ -294,12 +293,11 @@ class ServerConfigTest {
 
     @Test
     void onlyMemberIsAnEnsembleIfOthersMayJoin() throws IOException {
-        assertEquals(List.of(), load("clientPort=1\nserver.2=127.0.0.1:1:2").members());
+        assertEquals(List.of(), load("clientPort=1\nserver.1=127.0.0.1:1:2").members());
 
-        ServerConfig config = load("clientPort=1\nserver.2=127.0.0.1:1:2\nstandaloneEnabled=false");
+        ServerConfig config = load("clientPort=1\nserver.1=127.0.0.1:1:2\nstandaloneEnabled=false");
 
-        assertEquals(2, config.memberId());
-        assertEquals(List.of(new MemberAddress(2, "127.0.0.1", 1, 2, false, "")), config.members());
+        assertEquals(List.of(new MemberAddress(1, "127.0.0.1", 1, 2, false, "")), config.members());
     }
 
     @Test
@@ -392,13 +390,12 @@ class ServerConfigTest {
     void theOnlyMembersLineMayGiveTheClientAddress() throws IOException {
         Path file = Files.writeString(
                 dir.resolve("zoo.cfg"),
-                "dataDir=" + dir.resolve("data") + "\nserver.7=localhost:2888:3888;127.0.0.1:2199\n");
+                "dataDir=" + dir.resolve("data") + "\nserver.1=localhost:2888:3888;127.0.0.1:2199\n");
 
         ServerConfig config = ServerConfig.load(file);
 
         assertEquals(2199, config.clientPort());
         assertEquals("127.0.0.1", config.clientAddress().getHostAddress());
-        assertEquals(7, config.memberId());
     }
 
     @Test
@@ -680,7 +677,10 @@ class ServerConfigTest {
         Files.createDirectories(dir.resolve("data"));
         Files.writeString(dir.resolve("data/myid"), "42\n");
 
-        assertEquals(42, load("").memberId());
+        assertEquals(
+                42,
+                load("server.1=localhost:2888:3888\nserver.42=localhost:2889:3889")
+                        .memberId());
     }
 
     @Test

@@ -150,13 +150,13 @@ class DeletedFilesTest {
 
     @Test
     void alarmNamesTheFileWithTheServerIdUntilItIsWrittenAgain() throws Exception {
-        Path id = Files.writeString(Files.createDirectory(dir.resolve("data")).resolve("myid"), "2\n");
+        Path id = Files.writeString(Files.createDirectory(dir.resolve("data")).resolve("myid"), "1\n");
         Path config = Files.writeString(dir.resolve("zoo.cfg"), "dataDir=" + id.getParent() + "\nclientPort=0\n");
         try (PinfoldServer server = PinfoldServer.start(ServerConfig.load(config))) {
             Files.delete(id);
             assertTrue(awaitAlarm(server.connectString(), 2).contains("were deleted: myid."));
 
-            Files.writeString(id, "2\n");
+            Files.writeString(id, "1\n");
             await().until(() -> !status(server.connectString()).contains("files-missing"));
         }
     }
