@@ -11,6 +11,7 @@ package io.pinfold.wire;
  * @param readOnly whether the client accepts a server without a quorum
  * @param hasReadOnlyFlag whether the client sent {@code readOnly}; old clients do not, and the answer must have the
  *     same form
+ * @param isPinfold whether Pinfold's client has appended its mark. Servers that do not know the mark ignore it
  */
 public record ConnectRequest(
         int protocolVersion,
@@ -19,7 +20,22 @@ public record ConnectRequest(
         long sessionId,
         byte[] password,
         boolean readOnly,
-        boolean hasReadOnlyFlag) {
+        boolean hasReadOnlyFlag,
+        boolean isPinfold) {
+    /** The letters "PNFD". They follow the read-only flag, where ZooKeeper stops reading. */
+    private static final int MARK = 0x504e4644;
+
+    /** Creates a request as ZooKeeper's clients send it. */
+    public ConnectRequest(
+            int protocolVersion,
+            long lastZxidSeen,
+            int timeoutMillis,
+            long sessionId,
+            byte[] password,
+            boolean readOnly,
+            boolean hasReadOnlyFlag) {
+        this(protocolVersion, lastZxidSeen, timeoutMillis, sessionId, password, readOnly, hasReadOnlyFlag, false);
+    }
 
     /**
      * {@return the request in this frame}
@@ -35,7 +51,9 @@ public record ConnectRequest(
         byte[] password = in.readBytes();
         boolean hasFlag = in.remaining() > 0;
         boolean readOnly = hasFlag && in.readBool();
-        return new ConnectRequest(protocolVersion, lastZxidSeen, timeoutMillis, sessionId, password, readOnly, hasFlag);
+        boolean isPinfold = in.remaining() >= Integer.BYTES && in.readInt() == MARK;
+        return new ConnectRequest(
+                protocolVersion, lastZxidSeen, timeoutMillis, sessionId, password, readOnly, hasFlag, isPinfold);
     }
 
     /**
@@ -51,6 +69,9 @@ public record ConnectRequest(
         out.writeBuffer(password);
         if (hasReadOnlyFlag) {
             out.writeBool(readOnly);
+            if (isPinfold) {
+                out.writeInt(MARK);
+            }
         }
     }
 }

@@ -29,6 +29,16 @@ class HandshakeTest {
     }
 
     @Test
+    void pinfoldsClientAppendsItsMark() throws MalformedFrameException {
+        var request = new ConnectRequest(0, 0, 10_000, 0, new byte[16], false, true, true);
+        request.write(out);
+        assertWritten(REQUEST + "00 504e4644", out);
+        assertSameRequest(request, ConnectRequest.read(reader(REQUEST + "00 504e4644")));
+        assertSameRequest(request, ConnectRequest.read(reader(REQUEST + "00 504e4644 01")));
+        assertFalse(ConnectRequest.read(reader(REQUEST + "00 504e4645")).isPinfold());
+    }
+
+    @Test
     void requestOfAnOldClient() throws MalformedFrameException {
         var request = new ConnectRequest(7, 0x55, -1, 0x10, PASSWORD, false, false);
         String golden = "00000007 0000000000000055 ffffffff 0000000000000010 00000010 013213bffa619a5d471f3b55d3635c65";

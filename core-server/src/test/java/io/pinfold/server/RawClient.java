@@ -41,7 +41,7 @@ final class RawClient implements AutoCloseable {
         in = new DataInputStream(socket.getInputStream());
         JuteWriter out = new JuteWriter();
         int mark = out.beginFrame();
-        new ConnectRequest(0, lastZxidSeen, TIMEOUT_MILLIS, sessionId, password, false, true).write(out);
+        new ConnectRequest(0, lastZxidSeen, TIMEOUT_MILLIS, sessionId, password, false, true, true).write(out);
         out.endFrame(mark);
         socket.getOutputStream().write(out.toByteArray());
         try {

@@ -107,7 +107,13 @@ final class JavaAtLimits {
 
     /** Only in the background does Curator derive the state of its connection from an error code. */
     private Library curator(String server, String name) throws Exception {
-        CuratorFramework client = CuratorFrameworkFactory.newClient(server, 60_000, 60_000, new RetryOneTime(10));
+        CuratorFramework client = CuratorFrameworkFactory.builder()
+                .connectString(server)
+                .sessionTimeoutMs(60_000)
+                .connectionTimeoutMs(60_000)
+                .retryPolicy(new RetryOneTime(10))
+                .ensembleTracker(!name.endsWith("without-tracker"))
+                .build();
         client.getConnectionStateListenable().addListener((source, state) -> {
             if (state != ConnectionState.CONNECTED) {
                 changes.incrementAndGet();

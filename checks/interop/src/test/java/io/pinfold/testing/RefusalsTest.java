@@ -323,6 +323,7 @@ class RefusalsTest {
                 "java-3.10", java(""),
                 "curator-on-3.6", java(older),
                 "curator-on-3.10", java(""),
+                "curator-without-tracker", java(""),
                 "kazoo", languages.python(languages.resource("kazoo_limits.py")),
                 "c", languages.c(languages.resource("c_limits.c")),
                 "go", languages.go(languages.resource("go_limits.go")));

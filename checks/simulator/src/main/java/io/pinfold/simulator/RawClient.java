@@ -154,7 +154,7 @@ public final class RawClient {
             }
             JuteWriter out = new JuteWriter();
             int frame = out.beginFrame();
-            new ConnectRequest(0, lastZxid, timeoutMillis, session, password, false, true).write(out);
+            new ConnectRequest(0, lastZxid, timeoutMillis, session, password, false, true, true).write(out);
             out.endFrame(frame);
             connection.send(out.array(), out.size());
         }

@@ -68,7 +68,7 @@ final class SessionIdentity {
 
     /** Asks for the timeout that the client relies on: it would not learn of a shorter one if the reply were lost. */
     ConnectRequest request() {
-        return new ConnectRequest(0, lastZxid, timeoutMillis, id, password, mayBeReadOnly, true);
+        return new ConnectRequest(0, lastZxid, timeoutMillis, id, password, mayBeReadOnly, true, true);
     }
 
     /** {@return whether the server accepted the session, or a new one if none was requested} */

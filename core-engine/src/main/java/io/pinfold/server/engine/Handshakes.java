@@ -70,6 +70,7 @@ final class Handshakes {
     ConnectRequest read(Connection connection, JuteReader frame) throws MalformedFrameException {
         ConnectRequest request = ConnectRequest.read(frame);
         connection.greeted = true;
+        connection.isPinfold = request.isPinfold();
         silent.remove(connection);
         connection.readOnlyFlag = request.hasReadOnlyFlag();
         return request;

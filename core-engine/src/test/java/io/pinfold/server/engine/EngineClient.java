@@ -29,6 +29,8 @@ class EngineClient implements ClientLink {
     String closedBecause = "";
     boolean reading = true;
     boolean usesTls;
+    /** Whether its handshake has the mark of Pinfold's client. */
+    boolean isPinfold = true;
     /** How many bytes it takes before it has to read. */
     long room = Long.MAX_VALUE;
     /** What the engine says that it keeps for this client. */
@@ -57,7 +59,7 @@ class EngineClient implements ClientLink {
 
     void greet(long lastZxidSeen, long session, byte[] secret, int timeout) {
         JuteWriter out = new JuteWriter();
-        new ConnectRequest(0, lastZxidSeen, timeout, session, secret, false, true).write(out);
+        new ConnectRequest(0, lastZxidSeen, timeout, session, secret, false, true, isPinfold).write(out);
         raw(out.toByteArray());
     }
 

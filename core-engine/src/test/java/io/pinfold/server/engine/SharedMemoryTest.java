@@ -289,10 +289,14 @@ class SharedMemoryTest {
     }
 
     @Test
-    void onlyAClientThatWatchesTheConfigurationGetsAnotherErrorCode() {
-        Client curator = harness.session();
-        curator.send(new Request.GetData(DataTree.SYSTEM_CONFIG, true));
-        writer.send(new Request.GetData(DataTree.SYSTEM_CONFIG, false));
+    void onlyAClientThatNamesItselfInItsHandshakeGetsPinfoldsErrorCode() {
+        Client curator = harness.connect();
+        curator.isPinfold = false;
+        curator.greet(0, 0, new byte[16], 10_000);
+        harness.settle();
+        curator.welcome();
+        curator.send(new Request.GetData(DataTree.SYSTEM_CONFIG, false));
+        writer.send(new Request.GetData(DataTree.SYSTEM_CONFIG, true));
         for (Client client : List.of(curator, writer)) {
             client.send(new Request.Exists("/" + "x".repeat(500_000), true));
         }

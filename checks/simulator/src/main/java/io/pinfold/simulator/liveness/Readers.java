@@ -136,7 +136,8 @@ final class Readers {
             int timeoutMillis = (int) Clients.DEFAULT_SESSION.toMillis();
             JuteWriter out = new JuteWriter();
             int frame = out.beginFrame();
-            new ConnectRequest(0, 0, timeoutMillis, 0, new byte[FrameLimits.PASSWORD_BYTES], false, true).write(out);
+            new ConnectRequest(0, 0, timeoutMillis, 0, new byte[FrameLimits.PASSWORD_BYTES], false, true, true)
+                    .write(out);
             out.endFrame(frame);
             connection.send(out.array(), out.size());
         }

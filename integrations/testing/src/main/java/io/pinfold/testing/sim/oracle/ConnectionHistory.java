@@ -1,6 +1,7 @@
 package io.pinfold.testing.sim.oracle;
 
 import io.pinfold.AuthId;
+import io.pinfold.ErrorCode;
 import io.pinfold.server.engine.Policy;
 import io.pinfold.wire.OpCode;
 import io.pinfold.wire.Request;
@@ -33,6 +34,9 @@ final class ConnectionHistory {
 
     /** The index of this connection among those of its session. */
     int place = -1;
+
+    /** The code that the server sends to this kind of client at a limit. */
+    ErrorCode limitCode = ErrorCode.NO_ROOM;
 
     int timeoutMillis;
     boolean welcomed;

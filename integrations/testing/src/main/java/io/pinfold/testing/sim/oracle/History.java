@@ -1,5 +1,6 @@
 package io.pinfold.testing.sim.oracle;
 
+import io.pinfold.ErrorCode;
 import io.pinfold.server.tree.Txn;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -111,6 +112,7 @@ public final class History {
 
     private void greet(SimEvent.HandshakeSent greeted) {
         ConnectionHistory connectionHistory = new ConnectionHistory(greeted.connection(), greeted.atNanos());
+        connectionHistory.limitCode = greeted.request().isPinfold() ? ErrorCode.NO_ROOM : ErrorCode.SYSTEM_ERROR;
         conversations.put(greeted.connection(), connectionHistory);
         long session = greeted.request().sessionId();
         if (session != 0) {

@@ -79,7 +79,7 @@ final class LinearizableWrites implements Invariant {
     private void requireRefusal(RequestRecord requestRecord, History history, long zxid) {
         ErrorCode error = requestRecord.error();
         if (error == ErrorCode.QUOTA_EXCEEDED
-                || error == ErrorCode.NO_ROOM
+                || error == requestRecord.connectionHistory.limitCode
                 || error == ErrorCode.MARSHALLING_ERROR
                 || !history.model().remembers(history.earliest(requestRecord))) {
             return;

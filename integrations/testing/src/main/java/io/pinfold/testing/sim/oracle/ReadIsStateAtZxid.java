@@ -22,7 +22,7 @@ final class ReadIsStateAtZxid implements Invariant {
             return;
         }
         State state = history.model().at(requestRecord.header.zxid());
-        if (state == null || requestRecord.header.code() == ErrorCode.NO_ROOM) {
+        if (state == null || requestRecord.header.code() == requestRecord.connectionHistory.limitCode) {
             return;
         }
         try {
