@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * Writes several changes of a value in one transaction, which takes effect at most once:
  *
  * <ol>
- *   <li>{@link #read} creates the marker and reads the value. An uncontended writer skips this step.
+ *   <li>{@link #read} creates the marker and reads the value. A sole writer skips this step. The first read needs no
+ *       sync, because the write checks its version; any other outcome is confirmed by a read with a sync.
  *   <li>{@link #compute} runs the functions of the changes.
  *   <li>{@link #send} writes the new data, and the number of the transaction into the {@link WriterMarker}. This fails
  *       unless both znodes have the expected versions. After a conflict, the batch returns to the first step.
@@ -101,6 +102,7 @@ final class UpdateBatch {
     private final long begunNanos;
 
     private int attempts;
+    private int reads;
     /** Whether the batch is being computed or sent. Only its transaction can then tell the callers the outcome. */
     private boolean isWriting;
     /** Whether a transaction without a reply may have taken effect, or may still do so. */
@@ -129,14 +131,16 @@ final class UpdateBatch {
     /**
      * Takes the first step.
      *
-     * @param known the value after the previous batch, if it is known
+     * @param known the value after the previous batch, if it is known and probably still current
      * @param isCrowded whether so many writers are active that a change without a turn would only conflict
      */
     void begin(@Nullable Node known, boolean isCrowded) {
         if (isCrowded) {
             awaitTurn();
-        } else if (known == null || clock.isRunning()) { // in an outage, a write would get an unknown outcome
+        } else if (clock.isRunning()) { // in an outage, a write would get an unknown outcome
             read();
+        } else if (known == null) {
+            read(false);
         } else {
             compute(known, false);
         }
@@ -144,6 +148,11 @@ final class UpdateBatch {
 
     Stream<PendingUpdate<?>> updates() {
         return updates.stream();
+    }
+
+    /** {@return whether the batch had to read again, usually because another writer came between its read and its write} */
+    boolean hasRaced() {
+        return reads > 1;
     }
 
     boolean isWriting() {
@@ -167,12 +176,21 @@ final class UpdateBatch {
     }
 
     private void read() {
+        read(true);
+    }
+
+    private void read(boolean withSync) {
+        reads++;
         isWriting = false;
-        var _ = markers.ensureCreated()
-                .thenCombine(syncedRead(path), (made, node) -> node)
+        CompletableFuture<Void> marked = markers.ensureCreated();
+        var _ = marked.thenCombine(withSync ? syncedRead(path) : clock.track(async.get(path, null)), (_, node) -> node)
                 .whenComplete((node, failure) -> {
                     if (node != null) {
-                        compute(node, true);
+                        compute(node, withSync);
+                    } else if (!withSync
+                            && !marked.isCompletedExceptionally()
+                            && FailureKind.of(failure) == FailureKind.REFUSED) {
+                        read(); // a lagging server may miss the znode, or have its former ACL
                     } else {
                         readFailed(Failures.causeOf(failure));
                     }
@@ -323,7 +341,7 @@ final class UpdateBatch {
         if (!conflicts.add()) {
             fail(conflicts.timeout(path));
         } else if (conflicts.count() < CONFLICTS_BEFORE_TURN) {
-            read();
+            read(conflicts.count() > 1); // after two conflicts, this client's server may be lagging
         } else if (!turns.isRequested()) {
             awaitTurn();
         } else {
