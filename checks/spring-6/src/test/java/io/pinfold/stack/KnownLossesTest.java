@@ -8,6 +8,7 @@ import io.pinfold.spring.WithLock;
 import io.pinfold.testing.junit.PinfoldTest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TimeZone;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -70,8 +71,39 @@ class KnownLossesTest {
         public void run() {}
     }
 
-    /** Each of these methods loses no run, or loses one only with some hosts, settings or years. */
-    static class UncertainNights {
+    static class SkippedWeek {
+        @Scheduled(cron = "0 30 1 * * MON", zone = "Europe/Berlin")
+        @OncePer("P7D")
+        public void run() {}
+    }
+
+    static class SkippedByPlaceholders {
+        @Scheduled(cron = "${cron:0 0 1 * * *}", zone = "${zone:Europe/Berlin}")
+        @OncePer(value = "${period:p1d}", zone = "${period-zone:UTC}")
+        public void run() {}
+    }
+
+    static class SkippedByAnExpression {
+        @Scheduled(cron = "#{'0 0 1 * * *'}", zone = "Europe/Berlin")
+        @OncePer("P1D")
+        public void run() {}
+    }
+
+    static class SkippedByAllSchedules {
+        @Scheduled(cron = "0 0 1 * * *", zone = "Europe/Berlin")
+        @Scheduled(cron = "0 15 1 * * *", zone = "Europe/Berlin")
+        @Scheduled(cron = "${late:-}")
+        @OncePer("P1D")
+        public void run() {}
+    }
+
+    static class InTheZoneOfTheHost {
+        @Scheduled(cron = "@daily")
+        @OncePer("P1D")
+        public void run() {}
+    }
+
+    static class NoSkippedPeriod {
         @Scheduled(cron = "0 0 1 * * *", zone = "Europe/Berlin")
         @OncePer(value = "P1D", zone = "Europe/Berlin")
         public void sameZone() {}
@@ -85,33 +117,14 @@ class KnownLossesTest {
         @OncePer("P1D")
         public void twoSchedules() {}
 
-        @Scheduled(cron = "0 30 22 * * *")
-        @OncePer(value = "P1D", zone = "Europe/Berlin")
-        public void zoneOfTheHost() {}
-
-        @Scheduled(cron = "${cron:0 0 1 * * *}", zone = "Europe/Berlin")
-        @OncePer("P1D")
-        public void cronIsASetting() {}
-
-        @Scheduled(cron = "0 0 1 * * *", zone = "${zone:Europe/Berlin}")
-        @OncePer("P1D")
-        public void zoneIsASetting() {}
-
         @Scheduled(cron = "0 0 1 * * *", zone = "Europe/Berlin")
-        @OncePer(value = "P1D", zone = "${zone:UTC}")
-        public void zoneOfThePeriodIsASetting() {}
-
-        @Scheduled(cron = "0 0 1 * * *", zone = "Europe/Berlin")
-        @OncePer("${period:P1D}")
-        public void periodIsASetting() {}
+        @Scheduled(fixedRate = 60_000)
+        @OncePer("P1D")
+        public void alsoEachMinute() {}
 
         @Scheduled(cron = "0 0 1 * * *", zone = "Europe/Berlin")
         @OncePer("PT24H")
         public void hours() {}
-
-        @Scheduled(cron = "0 30 1 * * MON", zone = "Europe/Berlin")
-        @OncePer("P7D")
-        public void week() {}
     }
 
     @Test
@@ -124,12 +137,30 @@ class KnownLossesTest {
     }
 
     @Test
-    void nightThatTheAnnotationsAloneDoNotLoseOnlyGetsAWarning(CapturedOutput log) {
-        Stack.checked(UncertainNights.class).run(context -> assertThat(context).hasNotFailed());
+    void jobWithASecondScheduleOrAPeriodOfHoursOnlyGetsAWarning(CapturedOutput log) {
+        Stack.checked(NoSkippedPeriod.class).run(context -> assertThat(context).hasNotFailed());
 
         assertThat(log.getAll())
-                .contains("job-zones-differ", ".week ", ".cronIsASetting ")
+                .contains("job-zones-differ", ".twoSchedules ", ".hours ")
                 .doesNotContain(WARNING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Europe/London, false", "Asia/Tokyo, true"})
+    void nightThatIsSkippedInTheZoneOfTheHostStopsTheStart(String zone, boolean starts) {
+        TimeZone usual = TimeZone.getDefault();
+        TimeZone.setDefault(TimeZone.getTimeZone(zone));
+        try {
+            Stack.checked(InTheZoneOfTheHost.class).run(context -> {
+                if (starts) {
+                    assertThat(context).hasNotFailed();
+                } else {
+                    assertThat(context).getFailure().rootCause().hasMessageContaining("zone = \"" + zone + '"');
+                }
+            });
+        } finally {
+            TimeZone.setDefault(usual);
+        }
     }
 
     @Test
@@ -150,7 +181,11 @@ class KnownLossesTest {
                 AnonymousCaller.class,
                 DirectCaller.class,
                 SkippedNight.class,
-                SkippedMonth.class
+                SkippedMonth.class,
+                SkippedWeek.class,
+                SkippedByPlaceholders.class,
+                SkippedByAnExpression.class,
+                SkippedByAllSchedules.class
             })
     void refusalNamesTheSettingThatAllowsTheMethod(Class<?> bean, CapturedOutput log) {
         String setting = "pinfold.allow-methods=" + bean.getCanonicalName() + ".run";

@@ -3,9 +3,7 @@ package io.pinfold.spring;
 import io.pinfold.spring.KnownLosses.Loss;
 import java.lang.reflect.Method;
 import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.Period;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.zone.ZoneOffsetTransition;
@@ -17,6 +15,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.BeansException;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
@@ -34,37 +33,47 @@ final class CronZoneCheck {
     /** Five years of summer time, because the day on which it begins moves against periods of several days. */
     private static final int TRANSITIONS = 10;
 
-    /** For a period such as {@code P2D}, the verdict depends on the year, so an unchanged application could fail to start one day. */
-    private static final Set<Period> REFUSED_PERIODS = Set.of(Period.ofDays(1), Period.ofMonths(1));
-
     private CronZoneCheck() {}
 
     /**
-     * {@return the loss of a run, if the annotations alone show it} A loss that depends on the host or on a placeholder would pass the tests
-     * and then stop production, and a second schedule may make up for the skipped call.
+     * {@return the loss of a run, unless another schedule of the method may make up for the skipped call} A period of hours has
+     * no zone that could be corrected, and loses none of its own periods, so it only gets the warning.
+     *
+     * @param placeholders resolves the placeholders in an attribute
      */
-    static Optional<Loss> certainLoss(Method method, OncePer job) {
-        List<Scheduled> schedules = List.copyOf(schedulesOf(method));
-        if (schedules.size() != 1 || schedules.getFirst().zone().isBlank()) {
+    static Optional<Loss> certainLoss(Method method, OncePer job, UnaryOperator<String> placeholders) {
+        JobPeriod period;
+        try {
+            period = JobPeriod.of(job, method, placeholders);
+        } catch (IllegalStateException | IllegalArgumentException | BeansException | DateTimeException _) {
+            return Optional.empty(); // OncePerMethods reports the mistake
+        }
+        List<Optional<ZonedDateTime>> skips = schedulesOf(method).stream()
+                .filter(schedule -> !isDisabled(schedule, placeholders))
+                .map(schedule -> skippedCall(schedule, period, placeholders))
+                .toList();
+        long periods = skips.stream()
+                .map(skip -> skip.map(call -> period.startOf(call.toInstant())))
+                .distinct()
+                .count();
+        if (period.days().isZero() || periods != 1) {
             return Optional.empty();
         }
         String name = AnnotatedBean.fullNameOf(method);
-        return literalPeriodOf(job)
-                .filter(period -> REFUSED_PERIODS.contains(period.days()))
-                .flatMap(period -> skippedCall(schedules.getFirst(), period, UnaryOperator.identity()))
+        return skips.getFirst()
                 .map(call -> new Loss(
                         name,
                         "The method " + name + " is scheduled in the time zone " + call.getZone()
-                                + ", but its periods begin in the zone " + job.zone() + ", so its call at "
+                                + ", but its periods begin in the zone " + period.zone() + ", so its call at "
                                 + call.toLocalDateTime() + " would be skipped when the clocks change.",
                         "Set zone = \"" + call.getZone() + "\" in @OncePer."));
     }
 
-    private static Optional<JobPeriod> literalPeriodOf(OncePer job) {
+    private static boolean isDisabled(Scheduled schedule, UnaryOperator<String> placeholders) {
         try {
-            return Optional.of(new JobPeriod(Duration.ZERO, Period.parse(job.value()), ZoneId.of(job.zone())));
-        } catch (DateTimeException _) {
-            return Optional.empty(); // a placeholder, or a period of hours
+            return placeholders.apply(schedule.cron()).equals(Scheduled.CRON_DISABLED);
+        } catch (IllegalArgumentException | BeansException _) {
+            return false; // Spring reports that it cannot be resolved
         }
     }
 
@@ -103,7 +112,7 @@ final class CronZoneCheck {
                             : StringUtils.parseTimeZoneString(zone).toZoneId(),
                     period,
                     Instant.now());
-        } catch (IllegalArgumentException | DateTimeException | ArithmeticException e) {
+        } catch (IllegalArgumentException | BeansException | DateTimeException | ArithmeticException e) {
             return Optional.empty(); // there is no cron expression, or Spring will report that it is not valid
         }
     }

@@ -1,6 +1,7 @@
 package io.pinfold.spring;
 
 import io.pinfold.locks.JobGuard;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -8,7 +9,10 @@ import java.time.LocalDateTime;
 import java.time.Period;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import java.util.function.UnaryOperator;
 
 /**
  * The period of a method with {@link OncePer}. Immutable.
@@ -21,10 +25,28 @@ record JobPeriod(Duration time, Period days, ZoneId zone) {
     /** Slot 0 of a period of the calendar begins here: a Monday, the first day of a month and of a year. */
     private static final LocalDate FIRST_DAY = LocalDate.of(2001, 1, 1);
 
-    void check() {
-        if (time.isNegative() || days.isNegative() || (time.isZero() && days.isZero())) {
+    /**
+     * {@return the period of a job} Throws an {@link IllegalStateException} if it is malformed or not positive.
+     *
+     * @param placeholders resolves the placeholders in an attribute
+     */
+    static JobPeriod of(OncePer job, Method method, UnaryOperator<String> placeholders) {
+        String text = placeholders.apply(job.value()).toUpperCase(Locale.ROOT);
+        JobPeriod period;
+        try {
+            period = text.startsWith("PT")
+                    ? new JobPeriod(Duration.parse(text), Period.ZERO, ZoneId.of("UTC"))
+                    : new JobPeriod(Duration.ZERO, Period.parse(text), ZoneId.of(placeholders.apply(job.zone())));
+        } catch (DateTimeParseException e) {
+            throw new IllegalStateException(
+                    "@OncePer(\"" + job.value() + "\") of " + method
+                            + " is not a valid period, such as PT1H, PT15M or P1D",
+                    e);
+        }
+        if (period.time.isNegative() || period.days.isNegative() || (period.time.isZero() && period.days.isZero())) {
             throw new IllegalStateException("The period of @OncePer must be positive");
         }
+        return period;
     }
 
     void apply(JobGuard.Builder builder) {

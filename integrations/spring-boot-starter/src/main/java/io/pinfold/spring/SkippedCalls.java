@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 
@@ -22,7 +23,7 @@ final class SkippedCalls {
     private final Map<Class<?>, Singleton> firstSingletons = new ConcurrentHashMap<>();
 
     /** {@return the losses that each bean of a class would have} */
-    static List<Loss> ofClass(Class<?> type) {
+    static List<Loss> ofClass(Class<?> type, UnaryOperator<String> placeholders) {
         List<Loss> losses = new ArrayList<>();
         AnnotatedMethods.find(type, LeaderOnly.class).keySet().stream()
                 .filter(SkippedCalls::isListener)
@@ -31,7 +32,7 @@ final class SkippedCalls {
                         LeaderOnly.class,
                         "start and stop the listener's container in a Lifecycle bean with @LeaderOnly")));
         AnnotatedMethods.find(type, OncePer.class).forEach((method, job) -> {
-            CronZoneCheck.certainLoss(method, job).ifPresent(losses::add);
+            CronZoneCheck.certainLoss(method, job, placeholders).ifPresent(losses::add);
             if (isListener(method) && !job.key().equals(OncePer.IGNORE_ARGUMENTS)) {
                 losses.add(
                         droppedMessages(method, OncePer.class, "use @WithLock, and let the method ignore duplicates"));

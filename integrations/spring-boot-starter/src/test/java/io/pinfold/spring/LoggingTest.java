@@ -207,9 +207,9 @@ class LoggingTest {
     }
 
     @Test
-    void jobThatSummerTimeWouldSkipIsLogged() {
+    void allowedJobThatSummerTimeWouldSkipIsLogged() {
         Applications.with(Nightly.class)
-                .withPropertyValues("nightly=0 30 1 * * *")
+                .withPropertyValues("nightly=0 30 1 * * *", "pinfold.allow-methods=Nightly.inUtc")
                 .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(warnings).singleElement().asString().contains("job-zones-differ", "Nightly.inUtc", "Europe/Berlin");
