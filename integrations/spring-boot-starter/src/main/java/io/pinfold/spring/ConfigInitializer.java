@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MutablePropertySources;
 
@@ -49,6 +50,9 @@ final class ConfigInitializer implements ApplicationContextInitializer<Configura
                             + " of pinfold.config.root cannot be loaded without servers: set pinfold.servers to their addresses,"
                             + " host:port,host:port. For development, " + ProtectionCheck.ALLOWED
                             + "=true lets the application start without it.");
+        }
+        if (Boolean.getBoolean(AbstractAotProcessor.AOT_PROCESSING)) {
+            return; // a build has no servers, and must not depend on what they hold
         }
         ClientTls tls = new ClientTls(environment, null);
         String servers = context.getBeanFactory().getSingleton(Servers.BEAN) instanceof Servers own
