@@ -39,9 +39,12 @@ class WebApplicationTest {
     private static final String AT_CALL = "lock-in-persistence-context";
 
     @RestController
-    record Api(Bank.Teller teller) {
+    record Api(Bank.Teller teller, Bank.Accounts accounts) {
         @GetMapping("/")
         String deposit() {
+            Bank.Account account = new Bank.Account();
+            account.id = 1;
+            accounts.save(account);
             teller.locked(1, lease -> teller.locked(1, again -> {}));
             return "ok";
         }
@@ -69,16 +72,24 @@ class WebApplicationTest {
     }
 
     @Test
-    void withoutOpenInViewOnlyACallersTransactionIsNamed(LiveEnsemble ensemble, CapturedOutput log) throws IOException {
+    void withoutOpenInViewOnlyACallerThatHasReadAnEntityIsNamed(LiveEnsemble ensemble, CapturedOutput log)
+            throws IOException {
         try (ConfigurableApplicationContext bank = start(ensemble, NO_OPEN_IN_VIEW)) {
+            TransactionTemplate transactions = bank.getBean(TransactionTemplate.class);
+            Bank.Teller teller = bank.getBean(Bank.Teller.class);
             request(bank);
+            transactions.executeWithoutResult(_ -> teller.read(() -> {}));
             assertThat(log.getAll()).doesNotContain(AT_START, AT_CALL);
 
-            bank.getBean(TransactionTemplate.class)
-                    .executeWithoutResult(
-                            caller -> bank.getBean(Bank.Teller.class).read(() -> {}));
+            transactions.executeWithoutResult(_ -> {
+                bank.getBean(Bank.Accounts.class).findAll();
+                teller.read(() -> {});
+            });
 
-            assertThat(lines(log, AT_CALL)).singleElement().asString().contains("Bank.Teller.read");
+            assertThat(lines(log, AT_CALL))
+                    .singleElement()
+                    .asString()
+                    .contains("Bank.Teller.read", "outermost method", "REQUIRES_NEW", "@Version");
         }
     }
 

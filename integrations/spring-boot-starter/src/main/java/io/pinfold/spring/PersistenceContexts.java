@@ -4,6 +4,7 @@ import jakarta.persistence.EntityTransaction;
 import jakarta.persistence.RollbackException;
 import jakarta.transaction.Synchronization;
 import java.lang.reflect.Method;
+import java.util.stream.Stream;
 import org.springframework.dao.DataAccessException;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
@@ -22,9 +23,9 @@ final class PersistenceContexts {
 
     private PersistenceContexts() {}
 
-    /** {@return whether the calling thread has a persistence context, from a transaction or from open-in-view} */
-    static boolean isOpen() {
-        return SUPPORTED && SpringOrm.isOpen();
+    /** {@return whether the calling thread may have read entities, in its transaction or under open-in-view} */
+    static boolean mayHaveEntities() {
+        return SUPPORTED && SpringOrm.mayHaveEntities();
     }
 
     /**
@@ -39,9 +40,28 @@ final class PersistenceContexts {
 
     /** Is loaded only if the libraries are present. */
     private static final class SpringOrm {
-        static boolean isOpen() {
+        static boolean mayHaveEntities() {
+            return holders()
+                    .anyMatch(holder -> !isEmpty(holder.getEntityManager().getDelegate()));
+        }
+
+        private static Stream<EntityManagerHolder> holders() {
             return TransactionSynchronizationManager.getResourceMap().values().stream()
-                    .anyMatch(EntityManagerHolder.class::isInstance);
+                    .filter(EntityManagerHolder.class::isInstance)
+                    .map(EntityManagerHolder.class::cast);
+        }
+
+        /** JPA cannot count entities, so only a session of Hibernate is known to be empty. */
+        private static boolean isEmpty(Object session) {
+            Method statistics = ReflectionUtils.findMethod(session.getClass(), "getStatistics");
+            if (statistics == null) {
+                return false;
+            }
+            Method count = ReflectionUtils.findMethod(statistics.getReturnType(), "getEntityCount");
+            return count != null
+                    && ReflectionUtils.invokeMethod(count, ReflectionUtils.invokeMethod(statistics, session))
+                            instanceof Integer entities
+                    && entities == 0;
         }
 
         static void checkAfterFlush(Object manager, TransactionStatus transaction, Runnable check) {

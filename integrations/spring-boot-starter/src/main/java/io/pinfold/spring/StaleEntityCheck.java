@@ -43,16 +43,16 @@ final class StaleEntityCheck {
 
     /** Checks a call that is about to acquire its lock. */
     void checkCall(Method method, Work work) {
-        if (warned.contains(method) || !PersistenceContexts.isOpen()) {
+        if (warned.contains(method) || !PersistenceContexts.mayHaveEntities()) {
             return;
         }
         boolean suspendsContext = Transactions.isOpen() && !Transactions.isJoinedBy(method, work.type());
         if (!suspendsContext && warned.add(method)) {
             LOG.warn(
-                    "lock-in-persistence-context method={} reason=it was called with an open persistence context. Entities"
-                            + " that were read before the lock are not read again under it, so updates can be lost. Set"
-                            + " spring.jpa.open-in-view=false, and call the method outside of a transaction. This is logged"
-                            + " once for each method",
+                    "lock-in-persistence-context method={} reason=its caller's persistence context has entities that were"
+                            + " read before the lock. They are not read again under it, so updates can be lost. Lock at the"
+                            + " outermost method, or give this method REQUIRES_NEW, and give each entity a @Version. In a web"
+                            + " request, also set spring.jpa.open-in-view=false. This is logged once for each method",
                     work.name());
         }
     }
