@@ -9,6 +9,7 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanInstantiationException;
@@ -127,21 +128,50 @@ final class BeanDefaults {
         return instance;
     }
 
+    /** Writes a final field only if there is no other way, because Java 26 warns of that. */
     private void restoreIn(Object instance) {
         values.forEach((field, saved) -> {
             Object constructed = ReflectionUtils.getField(field, instance);
+            boolean isFinal = Modifier.isFinal(field.getModifiers());
             if (!(saved instanceof BeanDefaults nested)) {
                 Object value = copyOf(saved);
                 if (replaces(value, constructed)
                         && !isBetterThanCopy(field, constructed, value)
-                        && ClassUtils.isAssignableValue(field.getType(), value)) {
+                        && ClassUtils.isAssignableValue(field.getType(), value)
+                        && !(isFinal && restoreInPlace(field, constructed, value))) {
                     ReflectionUtils.setField(field, instance, value);
                 }
             } else if (constructed == null
                     || !(nested.isSharedWith(constructed) || CollectionCopies.needsConstructorArguments(constructed))) {
-                ReflectionUtils.setField(field, instance, nested.newInstance());
+                if (isFinal && constructed != null && constructed.getClass() == nested.bean.getClass()) {
+                    nested.restoreIn(constructed);
+                } else {
+                    ReflectionUtils.setField(field, instance, nested.newInstance());
+                }
             }
         });
+    }
+
+    /** {@return whether the constructor's object now equals the default} It is refilled if it is a collection of the copy's class. */
+    @SuppressWarnings({"ReferenceEquality", "unchecked"}) // both values belong to the same field
+    private boolean restoreInPlace(Field field, @Nullable Object constructed, @Nullable Object copy) {
+        if (constructed == null || copy == null || isValue(constructed)) {
+            return Objects.deepEquals(constructed, copy);
+        }
+        if (constructed == ReflectionUtils.getField(field, bean)) {
+            return false; // binding the new object would change the bean
+        }
+        if (constructed.getClass() != copy.getClass()) {
+            return constructed.equals(copy);
+        }
+        if (constructed instanceof Map<?, ?> map) {
+            map.clear();
+            ((Map<Object, Object>) map).putAll((Map<?, ?>) copy);
+        } else {
+            ((Collection<?>) constructed).clear();
+            ((Collection<Object>) constructed).addAll((Collection<?>) copy);
+        }
+        return true;
     }
 
     @SuppressWarnings("ReferenceEquality")
