@@ -21,6 +21,9 @@ import org.springframework.util.ClassUtils;
 /**
  * Locks for Spring Integration that all instances of the application share. They are reentrant, and given back when their
  * process or its session ends. Thread-safe.
+ *
+ * <p>With Spring Integration 7, each lock is also a {@code DistributedLock}. Its time to live is ignored, because the session
+ * frees the lock of a holder that has crashed.
  */
 public final class PinfoldLockRegistry implements LockRegistry {
     private final RecipeClient client;
@@ -54,12 +57,15 @@ public final class PinfoldLockRegistry implements LockRegistry {
                     + " same entity could get different locks. Use an ID, such as a string, a number or a UUID");
         }
         return locks.get(
-                recipePaths.lock(lockKey.toString()),
-                path -> new Held(DistributedLock.at(client, path).asJavaLock()));
+                        recipePaths.lock(lockKey.toString()),
+                        path -> new Held(DistributedLock.at(client, path).asJavaLock()))
+                .view;
     }
 
     private final class Held implements Lock {
         private final ThreadOwnedLock lock;
+        /** What the application gets. It refers to this object, and so keeps it in the cache. */
+        private final Lock view = IntegrationLocks.adapt(this);
         /** Ends the holder's work; guarded by the lock. */
         private Runnable endWork = () -> {};
 
