@@ -14,6 +14,9 @@ import java.lang.annotation.Target;
  * timeout later. Its transactions then roll back instead of committing. While the instance does not know whether it leads, as at
  * its start, a call waits for the answer, at most for {@code pinfold.operation-timeout}.
  *
+ * <p>At a shutdown, running calls get two seconds to finish before the leadership ends. They can still call other methods with
+ * this annotation, but a method with {@code @Scheduled} starts no new run.
+ *
  * <p>On a <b>class</b> that implements {@link org.springframework.context.Lifecycle}: the bean is started when this instance
  * becomes the leader, and stopped when the leadership ends. A {@link org.springframework.context.SmartLifecycle} has to
  * return false from {@code isAutoStartup}. If its start throws an exception, the leadership ends, and another instance has its

@@ -14,6 +14,8 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.Schedules;
 
 /** Runs the methods with {@link LeaderOnly} on the leader only. Thread-safe. */
 @SuppressWarnings("serial")
@@ -39,10 +41,12 @@ final class LeaderOnlyMethods extends AnnotatedMethods<LeaderOnly> {
         JobMonitor monitor = beans().getBean(JobMonitor.class);
         String job = work.name();
         LeasedWork.Task<Exception> watched = () -> RollbackWatch.run(method, work, work::call);
+        boolean isScheduled = AnnotatedElementUtils.hasAnnotation(method, Scheduled.class)
+                || AnnotatedElementUtils.hasAnnotation(method, Schedules.class);
         try {
             leaders()
                     .campaigning(annotation.value())
-                    .call(job, monitor.metrics(job), () -> monitor.run(job, List.of(), watched));
+                    .call(job, isScheduled, monitor.metrics(job), () -> monitor.run(job, List.of(), watched));
         } catch (RollbackWatch.RolledBackException e) {
             // The metrics have counted the failure, and there is no period to repeat.
         }

@@ -1,8 +1,10 @@
 package io.pinfold.spring;
 
+import io.pinfold.client.Blocking;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.election.Leadership;
 import io.pinfold.evidence.Checklist;
+import io.pinfold.internal.shutdown.BoundedWait;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
@@ -19,10 +21,13 @@ import org.springframework.context.SmartLifecycle;
  */
 public final class Leaders implements SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(Leaders.class);
+    /** How long a shutdown lets running methods finish. It is the default of {@code closeAtShutdown()}. */
+    private static final Duration GRACE = Duration.ofSeconds(2);
 
     private final RecipeClient client;
     private final RecipePaths recipePaths;
     private final Map<String, LeaderCandidate> candidates = new ConcurrentHashMap<>();
+    private final LeaderCalls calls = new LeaderCalls();
     private final InstantSource clock;
     private final Duration stopTimeout;
     private volatile boolean running;
@@ -89,7 +94,7 @@ public final class Leaders implements SmartLifecycle {
     /** {@return the candidate of this instance, which campaigns if the application has started} */
     private LeaderCandidate stand(String election) {
         LeaderCandidate found = candidates.computeIfAbsent(
-                election, name -> new LeaderCandidate(client, recipePaths.election(name), clock));
+                election, name -> new LeaderCandidate(client, recipePaths.election(name), calls, clock));
         if (running) {
             found.start();
             if (!running) { // stopped meanwhile, perhaps before it was started
@@ -120,6 +125,7 @@ public final class Leaders implements SmartLifecycle {
             wasStarted = true;
             candidates.values().forEach(each -> each.beans().refuseIfStarted());
         }
+        calls.resume();
         running = true;
         candidates.values().forEach(LeaderCandidate::start);
     }
@@ -131,7 +137,10 @@ public final class Leaders implements SmartLifecycle {
         callback.run();
     }
 
-    /** Ends all leaderships, and waits for the leader's work up to {@code spring.lifecycle.timeout-per-shutdown-phase}. */
+    /**
+     * Lets running methods finish for up to two seconds, ends all leaderships, and waits for the leader's work. All of that takes
+     * at most {@code spring.lifecycle.timeout-per-shutdown-phase}, of which the methods get at most half.
+     */
     @Override
     public void stop() {
         wasStopped = true;
@@ -141,6 +150,8 @@ public final class Leaders implements SmartLifecycle {
         running = false;
         campaignsEarly = false;
         long startNanos = System.nanoTime();
+        long graceNanos = Math.min(GRACE.toNanos(), Blocking.toNanos(stopTimeout) / 2);
+        var _ = BoundedWait.until(client.runtime()::nanoTime, Blocking::get, calls.drain(), graceNanos);
         candidates.values().forEach(LeaderCandidate::stop);
         for (LeaderCandidate each : candidates.values()) {
             if (!each.awaitStop(stopTimeout.minusNanos(System.nanoTime() - startNanos))) {
