@@ -79,8 +79,8 @@ public final class DistributedReadWriteLock {
                     }
                 });
         boolean hasListener = builder.revokeListener != null;
-        this.read = hasListener ? untrackedRead : TrackedAcquirable.of(client, untrackedRead, path);
-        this.write = hasListener
+        ClientLock<Lease> reading = hasListener ? untrackedRead : TrackedAcquirable.of(client, untrackedRead, path);
+        ClientLock<WriteLease> writing = hasListener
                 ? untrackedWrite
                 : new TrackedAcquirable<>(
                         client,
@@ -89,6 +89,9 @@ public final class DistributedReadWriteLock {
                         (lease, tracking) ->
                                 new DowngradableLease(client, tracking.apply(path, lease), owner, acl, holds),
                         Lease::close);
+        this.read = new HookedLock<>(
+                reading, List.of(path), () -> holds.leaseOfCaller().isPresent());
+        this.write = new HookedLock<>(writing, List.of(path));
     }
 
     /** {@return one of the two locks, for recipes that track its leases themselves} */

@@ -46,7 +46,8 @@ public final class LockSet implements Acquirable<LeaseSet> {
     private LockSet(Builder builder) {
         this.client = builder.client;
         this.locks = new TreeMap<>(builder.locks);
-        this.tracked = new TrackedAcquirable<>(client, new Attempts(), paths(), LeaseSet::map, LeaseSet::close);
+        this.tracked = new HookedLock<>(
+                new TrackedAcquirable<>(client, new Attempts(), paths(), LeaseSet::map, LeaseSet::close), paths());
     }
 
     /**

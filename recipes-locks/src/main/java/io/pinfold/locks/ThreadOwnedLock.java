@@ -4,9 +4,11 @@ import io.pinfold.LeaseLostException;
 import io.pinfold.client.Blocking;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
+import io.pinfold.framework.LeaseState;
 import io.pinfold.framework.LeasedCode;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -31,14 +33,18 @@ import org.jspecify.annotations.Nullable;
  * the lock within the process.
  */
 public final class ThreadOwnedLock implements Lock {
+    private final HookedLock<Lease> hooked;
     private final ClientLock<Lease> distributed;
     private final LongSupplier clock;
     private final String name;
     private final ThreadTurns local = new ThreadTurns();
     private @Nullable Lease lease;
+    /** Tells the client's hooks that the holder has finished. */
+    private Runnable endWork = () -> {};
 
-    ThreadOwnedLock(ClientLock<Lease> distributed, LongSupplier clock, String name) {
-        this.distributed = distributed;
+    ThreadOwnedLock(HookedLock<Lease> hooked, LongSupplier clock, String name) {
+        this.hooked = hooked;
+        this.distributed = hooked.unhooked();
         this.clock = clock;
         this.name = name;
     }
@@ -50,6 +56,7 @@ public final class ThreadOwnedLock implements Lock {
      */
     @Override
     public void lock() {
+        beforeWaiting();
         local.enter();
         hold(() -> Optional.of(acquireUninterruptibly()));
     }
@@ -61,6 +68,7 @@ public final class ThreadOwnedLock implements Lock {
      */
     @Override
     public void lockInterruptibly() throws InterruptedException {
+        beforeWaiting();
         local.tryEnter(ChronoUnit.FOREVER.getDuration());
         hold(() -> Optional.of(distributed.acquire()));
     }
@@ -73,6 +81,7 @@ public final class ThreadOwnedLock implements Lock {
      */
     @Override
     public boolean tryLock() {
+        beforeWaiting();
         try {
             return local.tryEnter() && hold(distributed::tryAcquire);
         } catch (InterruptedException e) {
@@ -88,6 +97,7 @@ public final class ThreadOwnedLock implements Lock {
      */
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+        beforeWaiting();
         Duration timeout = Duration.ofNanos(unit.toNanos(time));
         long begun = clock.getAsLong();
         return local.tryEnter(timeout)
@@ -105,6 +115,7 @@ public final class ThreadOwnedLock implements Lock {
         Lease mine = lease();
         if (local.holdsOfCaller() == 1) {
             boolean lost = mine.isOver();
+            endWork.run();
             mine.close();
             lease = null;
             local.leave();
@@ -156,6 +167,22 @@ public final class ThreadOwnedLock implements Lock {
         return "ThreadOwnedLock[" + name + ']';
     }
 
+    /** Lets the hooks refuse the lock before the thread waits for the other threads of this process. */
+    private void beforeWaiting() {
+        if (!isLockedByCurrentThread()) {
+            hooked.beforeBlocking();
+        }
+    }
+
+    private Lease beginWork(Lease granted) {
+        endWork = hooked.hooks().underLock(() -> List.of(granted.path()), () -> {
+            if (granted.state() == LeaseState.LOST) {
+                throw gone(granted);
+            }
+        });
+        return granted;
+    }
+
     private boolean isFirstHold() {
         Lease mine = lease;
         if (mine != null && mine.isOver()) {
@@ -169,7 +196,7 @@ public final class ThreadOwnedLock implements Lock {
         boolean holds = false;
         try {
             if (isFirstHold()) {
-                lease = acquisition.call().orElse(null);
+                lease = acquisition.call().map(this::beginWork).orElse(null);
             }
             holds = lease != null;
             return holds;

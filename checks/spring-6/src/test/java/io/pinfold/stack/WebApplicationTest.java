@@ -15,17 +15,29 @@ import java.io.InputStream;
 import java.net.URI;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.core.ParameterizedTypeReference;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 /** What the starter makes of Spring Boot's defaults for a web application: open-in-view and the JSON mapper. */
@@ -35,6 +47,7 @@ import org.springframework.web.bind.annotation.RestController;
 @Tag("slow")
 class WebApplicationTest {
     private static final String NO_OPEN_IN_VIEW = "spring.jpa.open-in-view=false";
+    private static final String NAME = "spring.application.name=web";
     private static final String AT_START = "lock-with-open-in-view";
     private static final String AT_CALL = "lock-in-persistence-context";
 
@@ -93,6 +106,74 @@ class WebApplicationTest {
         }
     }
 
+    /** An application whose only locks have no annotation. */
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    @RestController
+    static class PlainLocks {
+        @Autowired
+        ApplicationContext context;
+
+        @Autowired
+        PlatformTransactionManager manager;
+
+        @GetMapping("/")
+        String lock(@RequestParam String where) {
+            TransactionTemplate transactions = new TransactionTemplate(manager);
+            Runnable lock = ((Locking.Body) () -> Locking.WITH_LOCK.run(context, () -> {}))::runUnchecked;
+            try {
+                switch (where) {
+                    case "request" -> lock.run();
+                    case "suspended" -> {
+                        transactions.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+                        transactions.executeWithoutResult(_ -> lock.run());
+                    }
+                    default -> {
+                        return afterCompletion(transactions, lock);
+                    }
+                }
+                return "ok";
+            } catch (IllegalStateException refusal) {
+                return refusal.getMessage();
+            }
+        }
+
+        private static String afterCompletion(TransactionTemplate transactions, Runnable lock) {
+            AtomicReference<String> answer = new AtomicReference<>("the lock was refused");
+            transactions.executeWithoutResult(
+                    _ -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void afterCompletion(int status) {
+                            lock.run();
+                            answer.set("ok");
+                        }
+                    }));
+            return answer.get();
+        }
+    }
+
+    @Test
+    void defaultOfOpenInViewRefusesALockWhoseTransactionWouldUseTheEntitiesOfTheRequest(LiveEnsemble ensemble)
+            throws Exception {
+        try (ConfigurableApplicationContext shop = start(ensemble, List.of(PlainLocks.class), NAME)) {
+            assertThat(List.of(answer(shop, "/?where=request"), answer(shop, "/?where=suspended")))
+                    .allSatisfy(refusal -> assertThat(refusal)
+                            .contains("/web/locks/stock ", NO_OPEN_IN_VIEW, "pinfold.allow-locks=/web/locks/stock"));
+
+            assertThat(answer(shop, "/?where=listener")).isEqualTo("ok");
+            assertThat(shop.getBean(PlainLocks.class).lock("request")).isEqualTo("ok");
+            assertThat(shop.getBean(PlainLocks.class).lock("listener")).isEqualTo("ok");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {NO_OPEN_IN_VIEW, "spring.jpa.open-in-view=true", "pinfold.allow-locks=*/stock"})
+    void eachRemedyLetsARequestTakeItsLock(String remedy, LiveEnsemble ensemble) throws IOException {
+        try (ConfigurableApplicationContext shop = start(ensemble, List.of(PlainLocks.class), NAME, remedy)) {
+            assertThat(answer(shop, "/?where=request")).isEqualTo("ok");
+        }
+    }
+
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
     @JsonSubTypes(@JsonSubTypes.Type(Payment.class))
     interface Event {}
@@ -135,16 +216,26 @@ class WebApplicationTest {
     }
 
     private static ConfigurableApplicationContext start(LiveEnsemble ensemble, String... properties) {
-        return new SpringApplicationBuilder(Bank.class, Api.class)
+        return start(ensemble, List.of(Bank.class, Api.class), properties);
+    }
+
+    private static ConfigurableApplicationContext start(
+            LiveEnsemble ensemble, List<Class<?>> beans, String... properties) {
+        return new SpringApplicationBuilder(beans.toArray(Class<?>[]::new))
                 .properties("pinfold.servers=" + ensemble.connectString(), "server.address=127.0.0.1", "server.port=0")
                 .properties(properties)
                 .run();
     }
 
     private static void request(ConfigurableApplicationContext bank) throws IOException {
-        URI page = URI.create("http://127.0.0.1:" + bank.getEnvironment().getProperty("local.server.port"));
+        assertThat(answer(bank, "/")).isEqualTo("ok");
+    }
+
+    private static String answer(ConfigurableApplicationContext application, String path) throws IOException {
+        URI page =
+                URI.create("http://127.0.0.1:" + application.getEnvironment().getProperty("local.server.port") + path);
         try (InputStream reply = page.toURL().openStream()) {
-            assertThat(reply).hasContent("ok");
+            return new String(reply.readAllBytes(), UTF_8);
         }
     }
 

@@ -1,6 +1,9 @@
 package io.pinfold.internal.shutdown;
 
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Lets an application framework take part in the work under the leases of one client. Every method has no effect unless
@@ -30,6 +33,25 @@ public interface WorkHooks {
      */
     default void handleItem(Object consumption, String queue, String item, Runnable handler) {
         handler.run();
+    }
+
+    /**
+     * The calling thread is about to ask for a lock, and to block until it has the answer. An exception refuses the call.
+     *
+     * @param lock the path of the lock
+     * @param isHeld returns whether the thread already holds the lock
+     */
+    default void beforeLock(String lock, BooleanSupplier isHeld) {}
+
+    /**
+     * The calling thread begins to work under a lock. Must not block or throw.
+     *
+     * @param leases returns the znodes of its leases
+     * @param check throws a {@code LeaseLostException} if one of them is lost
+     * @return the action that the thread runs when its work has ended
+     */
+    default Runnable underLock(Supplier<List<String>> leases, Runnable check) {
+        return () -> {};
     }
 
     /**

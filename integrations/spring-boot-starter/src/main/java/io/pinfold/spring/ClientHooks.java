@@ -10,14 +10,18 @@ import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.shutdown.WorkHooks;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -31,6 +35,7 @@ final class ClientHooks implements WorkHooks, BeanPostProcessor, SmartInitializi
             ClassUtils.isPresent("io.micrometer.context.ContextSnapshotFactory", ClientHooks.class.getClassLoader());
 
     private final BeanFactory beans;
+    private final LockRefusal refusal;
     private final Cache<Object, String> consumerNames =
             Caffeine.newBuilder().weakKeys().build();
     private final AtomicBoolean warned = new AtomicBoolean();
@@ -39,6 +44,7 @@ final class ClientHooks implements WorkHooks, BeanPostProcessor, SmartInitializi
 
     ClientHooks(BeanFactory beans) {
         this.beans = beans;
+        this.refusal = new LockRefusal(beans.getBean(Environment.class));
     }
 
     @Override
@@ -77,12 +83,28 @@ final class ClientHooks implements WorkHooks, BeanPostProcessor, SmartInitializi
     }
 
     @Override
+    public void beforeLock(String lock, BooleanSupplier isHeld) {
+        refusal.check(lock, isHeld);
+    }
+
+    @Override
+    public Runnable underLock(Supplier<List<String>> leases, Runnable check) {
+        return CommitCondition.add(leases, check)::remove;
+    }
+
+    /** Reports a lease that no refusal could stop, because it was acquired before the transaction or without blocking. */
+    @Override
     public void released(String path) {
-        if (!warned.get() && Transactions.isOpen() && !LeaseScope.covers(path) && warned.compareAndSet(false, true)) {
+        if (!warned.get()
+                && Transactions.isWriting()
+                && !LeaseScope.covers(path)
+                && !CommitCondition.hasSiblingOf(path)
+                && refusal.mustCoverCommit(ZnodePath.parent(path))
+                && warned.compareAndSet(false, true)) {
             LOG.warn(
                     "lock-released-in-transaction path={} reason=the lock was released before the transaction committed,"
                             + " so the next holder can read old data and updates can be lost. Use @WithLock, which holds"
-                            + " its lock until the transaction completes, or acquire the lock outside the transaction."
+                            + " its lock until the transaction completes, or release the lock after the commit."
                             + " This is logged only once",
                     ZnodePath.parent(path));
         }

@@ -3,13 +3,14 @@ package io.pinfold.spring;
 import io.pinfold.framework.Lease;
 import io.pinfold.internal.lease.LeasedWork;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time in which the transactions of a thread depend on the lease of an annotated method: from the call until the
- * method has returned and the caller's transaction has completed. None of them commits once the lease is lost.
+ * The time in which the transactions of a thread depend on the leases of an annotated method: from the call until the
+ * method has returned and the caller's transaction has completed. None of them commits once a lease is lost.
  *
  * <p>Confined to its thread, except that a JTA transaction may complete in another one.
  */
@@ -17,29 +18,30 @@ final class LeaseScope implements AutoCloseable {
     private static final ThreadLocal<Map<Object, LeaseScope>> OPEN = ThreadLocal.withInitial(ConcurrentHashMap::new);
 
     private final Map<Object, LeaseScope> ofThread = OPEN.get();
-    private final Object key;
-    private final Lease lease;
+    private final Map<?, Lease> leases;
     private final LeasedWork work;
     /** Keeps the work from ending. It is not interrupted, because the caller's own code runs in it too. */
     private final LeasedWork.Call call;
 
-    private LeaseScope(Object key, Lease lease, LeasedWork work) {
-        this.key = key;
-        this.lease = lease;
+    private final CommitCondition condition;
+
+    private LeaseScope(Map<?, Lease> leases, LeasedWork work) {
+        this.leases = leases;
         this.work = work;
         this.call = work.enter(false);
+        this.condition = CommitCondition.add(work::paths, work::ensureNotLost);
     }
 
-    /** {@return a new scope of the calling thread, which {@link #find} returns for the key} */
-    static LeaseScope open(Object key, Lease lease, LeasedWork work) {
-        LeaseScope scope = new LeaseScope(key, lease, work);
-        scope.ofThread.put(key, scope);
+    /** {@return a new scope of the calling thread, which {@link #find} returns for the key of each lease} */
+    static LeaseScope open(Map<?, Lease> leases, LeasedWork work) {
+        LeaseScope scope = new LeaseScope(leases, work);
+        leases.keySet().forEach(key -> scope.ofThread.put(key, scope));
         return scope;
     }
 
     /** {@return a new scope of the calling thread, which nobody looks for} */
     static LeaseScope open(Lease lease, LeasedWork work) {
-        return open(new Object(), lease, work);
+        return open(Map.of(new Object(), lease), work);
     }
 
     static @Nullable LeaseScope find(Object key) {
@@ -48,20 +50,13 @@ final class LeaseScope implements AutoCloseable {
 
     /** {@return whether the calling thread has a scope for the lease with this znode} */
     static boolean covers(String path) {
-        return OPEN.get().values().stream().anyMatch(scope -> scope.lease.path().equals(path));
+        return OPEN.get().entrySet().stream()
+                .anyMatch(open -> open.getValue().lease(open.getKey()).path().equals(path));
     }
 
-    static boolean isAnyOpen() {
-        return !OPEN.get().isEmpty();
-    }
-
-    /** Throws a {@link io.pinfold.LeaseLostException} if the calling thread must not commit. */
-    static void ensureNoneLost() {
-        OPEN.get().values().forEach(scope -> scope.work.ensureNotLost());
-    }
-
-    Lease lease() {
-        return lease;
+    /** {@return the lease with a key of this scope} */
+    Lease lease(Object key) {
+        return Objects.requireNonNull(leases.get(key));
     }
 
     LeasedWork work() {
@@ -90,7 +85,8 @@ final class LeaseScope implements AutoCloseable {
 
     @Override
     public void close() {
-        ofThread.remove(key);
+        leases.keySet().forEach(ofThread::remove);
+        condition.remove();
         call.close();
     }
 }

@@ -28,6 +28,11 @@ final class PersistenceContexts {
         return SUPPORTED && SpringOrm.mayHaveEntities();
     }
 
+    /** {@return whether the calling thread has a persistence context that belongs to no transaction, so the next one will use it} */
+    static boolean isOpenInView() {
+        return SUPPORTED && SpringOrm.isOpenInView();
+    }
+
     /**
      * Has a check run when JPA has sent the changes of a transaction that is about to commit, either now or as a part of the
      * commit. If the check throws an exception, the transaction is rolled back.
@@ -43,6 +48,10 @@ final class PersistenceContexts {
         static boolean mayHaveEntities() {
             return holders()
                     .anyMatch(holder -> !isEmpty(holder.getEntityManager().getDelegate()));
+        }
+
+        static boolean isOpenInView() {
+            return holders().anyMatch(holder -> !holder.isSynchronizedWithTransaction());
         }
 
         private static Stream<EntityManagerHolder> holders() {

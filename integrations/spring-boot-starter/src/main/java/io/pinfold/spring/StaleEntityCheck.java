@@ -15,6 +15,10 @@ import org.springframework.util.ClassUtils;
  * whatever the previous holder has written since. Thread-safe.
  */
 final class StaleEntityCheck {
+    static final String OPEN_IN_VIEW = "spring.jpa.open-in-view";
+    static final String ADVICE =
+            "Set " + OPEN_IN_VIEW + "=false. Set it to true only if no request reads an entity before it locks it.";
+
     private static final Logger LOG = LoggerFactory.getLogger(StaleEntityCheck.class);
 
     private final Set<Method> warned = ConcurrentHashMap.newKeySet();
@@ -27,11 +31,11 @@ final class StaleEntityCheck {
                 .filter(name -> ClassUtils.isPresent(name, loader))
                 .map(name -> ClassUtils.resolveClassName(name, loader))
                 .anyMatch(type -> beans.getBeanNamesForType(type, true, false).length > 0);
-        if (hasOpenInView && !beans.getBean(Environment.class).containsProperty("spring.jpa.open-in-view")) {
+        if (hasOpenInView && !beans.getBean(Environment.class).containsProperty(OPEN_IN_VIEW)) {
             throw new UnprotectedException(
                     "With Spring Boot's default for open-in-view, a method with @WithLock would get the entities that its"
                             + " request has read before the lock, and overwrite the changes of the previous holder.",
-                    "Set spring.jpa.open-in-view=false. Set it to true only if no request reads an entity before it locks it.");
+                    ADVICE);
         }
         if (hasOpenInView) {
             LOG.warn(

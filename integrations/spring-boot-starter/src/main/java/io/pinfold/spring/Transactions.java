@@ -25,6 +25,17 @@ final class Transactions {
         return SUPPORTED && SpringTx.isOpen();
     }
 
+    /** {@return whether the calling thread has a transaction that has not completed, and is not read-only} */
+    static boolean isWriting() {
+        return isOpen() && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+    }
+
+    /** {@return the {@linkplain #isOpen open} transaction as the subject of a sentence} */
+    static String describe() {
+        String name = TransactionSynchronizationManager.getCurrentTransactionName();
+        return name == null ? "the open transaction" : "the transaction " + name.replace('$', '.');
+    }
+
     /** {@return whether a method that is called now does its work in the caller's transaction} */
     static boolean isJoinedBy(Method method, Class<?> type) {
         return isOpen() && !SpringTx.isSuspendedBy(method, type);

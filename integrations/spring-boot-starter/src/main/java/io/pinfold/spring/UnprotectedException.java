@@ -1,6 +1,6 @@
 package io.pinfold.spring;
 
-/** One of the annotations would have no effect, or would lose work. */
+/** An annotation or a lock would have no effect, or would lose work. */
 final class UnprotectedException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 

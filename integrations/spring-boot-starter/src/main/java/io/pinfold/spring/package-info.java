@@ -16,7 +16,7 @@
  * <ul>
  *   <li>The work of the annotations: begin with {@code WithLockMethods}.
  *   <li>Proxies: begin with {@code AnnotatedMethods}.
- *   <li>Transactions: begin with {@code LeaseScope}.
+ *   <li>Transactions: begin with {@code LeaseScope}, and with {@code LockRefusal} for locks without an annotation.
  *   <li>Checks at the start: begin with {@code ProtectionCheck}.
  *   <li>Closing and staying alive: begin with {@code ClientCloser}.
  *   <li>The client, its health and tests: begin with {@code ClientFactory}.
@@ -30,9 +30,10 @@
  * spring.lifecycle.timeout-per-shutdown-phase}, and limits each wait separately.
  *
  * <ol>
- *   <li>When the context announces its closing, {@code EarlyStopper} ends the work of {@code @LeaderOnly}, and pauses the {@code
- *       Consumption} beans.
- *   <li>Spring stops its lifecycle beans, such as schedulers. After them, {@code WorkAwaiter} waits for the work under leases.
+ *   <li>When the context announces its closing, {@code EarlyStopper} ends the work of {@code @LeaderOnly}, whose running methods
+ *       first get two seconds to finish, and pauses the {@code Consumption} beans.
+ *   <li>Spring stops its lifecycle beans, such as schedulers. After them, {@code WorkAwaiter} waits for the work under leases, and for
+ *       the holders of {@code LockRegistry} locks. Work that takes longer is logged as {@code leased-code-still-running}.
  *   <li>Spring destroys the beans. Where it would close a client, {@code ClosingClient} only ends that client's consumers, terms
  *       and partitions, and waits for their code. The terms last longer if other work is overdue. Locks and other calls still
  *       work, but only destroy methods and leased work can take a queue item, or start an at-most-once job or a ShedLock task.
@@ -44,6 +45,22 @@
  *
  * <p>After a failed refresh, and if its bean is destroyed alone, a client or server closes in its own turn. The starter leaves a
  * bean with {@code destroyMethod = ""} and the product of a {@code FactoryBean} alone.
+ *
+ * <p>An application with threads or destroy methods of its own follows these rules:
+ *
+ * <ul>
+ *   <li>Name the beans that the last tasks use in {@code @DependsOn}, unless they are injected directly. This includes recipe beans,
+ *       because Spring closes those itself. If those tasks, or the helper threads of a destroy method, start at-most-once jobs or
+ *       ShedLock tasks, or take queue items, name {@code pinfoldClient} too, and also if a destroy method awaits a consumer.
+ *   <li>End calls that have no timeout, such as {@code acquire()}, because they make the client close early.
+ *   <li>Interrupt an awaited task that loops until the client closes, or that waits on a future or under a lock. It delays the exit for
+ *       as long as its executor waits, which is for ever with virtual threads.
+ *   <li>Where Spring would close the client, the {@code run}, {@code runAsync} or {@code start} of the application's own election fails
+ *       with {@code ClientClosedException}. A bean that depends on the client is destroyed earlier, so it must close its election before
+ *       it awaits the run.
+ *   <li>A client that a {@code FactoryBean} or another bean closes is not postponed, so name it in the {@code @DependsOn} of beans that
+ *       flush. If a client or server needs another bean, such as a tunnel, set {@code destroyMethod = ""}, and close both together.
+ * </ul>
  */
 @NullMarked
 package io.pinfold.spring;

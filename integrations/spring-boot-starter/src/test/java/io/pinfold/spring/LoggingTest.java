@@ -80,37 +80,33 @@ class LoggingTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"withLock", "localHandOff", "registry"})
-    void releaseInsideATransactionIsLoggedOnce(String kind) {
+    @ValueSource(strings = {"acquire", "localHandOff", "registry"})
+    void releaseInsideALaterTransactionIsLoggedOnce(String kind) {
         Applications.with(Database.class).run(context -> {
             PinfoldClient client = context.getBean(PinfoldClient.class);
             PlatformTransactionManager manager = context.getBean(PlatformTransactionManager.class);
-            TransactionStatus transaction = manager.getTransaction(TransactionDefinition.withDefaults());
             for (int i = 0; i < 2; i++) {
-                switch (kind) {
-                    case "withLock" -> DistributedLock.at(client, "/early").withLock(lease -> {});
+                AutoCloseable held = switch (kind) {
+                    case "acquire" -> DistributedLock.at(client, "/early").acquire();
                     case "localHandOff" ->
                         DistributedLock.builder(client, "/early")
                                 .localHandOff(2)
                                 .build()
-                                .withLock(lease -> {});
-                    default -> lockAndUnlock(context.getBean(LockRegistry.class).obtain("early"));
-                }
+                                .acquire();
+                    default -> locked(context.getBean(LockRegistry.class).obtain("early"));
+                };
+                TransactionStatus transaction = manager.getTransaction(TransactionDefinition.withDefaults());
+                held.close();
+                manager.commit(transaction);
             }
-            manager.commit(transaction);
         });
 
         assertThat(warnings).singleElement().asString().contains("lock-released-in-transaction", "/early", "@WithLock");
     }
 
-    private static void lockAndUnlock(Lock lock) {
+    private static AutoCloseable locked(Lock lock) {
         lock.lock();
-        try {
-            assertThat(lock.tryLock()).isTrue();
-            lock.unlock();
-        } finally {
-            lock.unlock();
-        }
+        return lock::unlock;
     }
 
     @Test
