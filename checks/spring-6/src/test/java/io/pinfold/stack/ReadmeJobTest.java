@@ -30,7 +30,7 @@ class ReadmeJobTest {
         @Autowired
         Reminders reminders;
 
-        @Scheduled(fixedDelay = 60_000)
+        @Scheduled(fixedRate = 60_000)
         @OncePer("PT1H")
         void sendReminders() {
             reminders.sendAll();

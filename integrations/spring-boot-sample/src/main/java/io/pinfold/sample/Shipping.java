@@ -2,6 +2,10 @@ package io.pinfold.sample;
 
 import io.pinfold.queue.WorkQueue;
 import io.pinfold.spring.LeaderOnly;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
@@ -23,10 +27,14 @@ class Shipping {
 
     @Scheduled(fixedDelay = 500)
     @LeaderOnly
-    public void enqueueNewOrders() throws InterruptedException {
+    public void enqueueNewOrders() throws InterruptedException, ExecutionException {
+        Map<String, Future<?>> puts = new LinkedHashMap<>();
         for (Order order : orders.findFirst500ByStatus(Order.Status.PLACED)) {
-            shipments.put(new Shipment(order.id(), order.product(), order.units()));
-            orders.markQueued(order.id());
+            puts.put(order.id(), shipments.putAsync(new Shipment(order.id(), order.product(), order.units())));
+        }
+        for (var put : puts.entrySet()) {
+            put.getValue().get();
+            orders.markQueued(put.getKey());
         }
     }
 
