@@ -12,7 +12,7 @@ import java.time.Instant;
  * @param slotBegin the start of that period
  * @param time when the run failed, by its owner's clock
  * @param count the number of runs that have failed since the last success, including this one
- * @param exceptionClass the name of the exception's class
+ * @param exceptionClass the name of the exception's class; for {@code pinfold job}, a text such as {@code exit code 3}
  * @param owner the name of the process
  * @since 2.0.0
  */

@@ -17,6 +17,7 @@ import io.pinfold.framework.IdempotentWrite;
 import io.pinfold.framework.Lease;
 import io.pinfold.internal.FailureKind;
 import io.pinfold.internal.shutdown.BoundedWait;
+import io.pinfold.locks.format.CommandFailure;
 import io.pinfold.locks.format.StoredFailure;
 import java.time.Instant;
 import java.util.List;
@@ -95,7 +96,9 @@ final class JobFailureStore {
                         options.slots().beginOf(slot),
                         Instant.ofEpochMilli(client.runtime().wallMillis()),
                         earlier.orElse(0L) + 1,
-                        thrown.getClass().getName(),
+                        thrown instanceof CommandFailure command
+                                ? CommandFailure.PREFIX + command.exitCode()
+                                : thrown.getClass().getName(),
                         options.owner())
                 .toBytes();
         return earlier.isPresent()

@@ -122,7 +122,7 @@ final class JobRecording {
     }
 
     private byte[] record(Lease lease, long slot) {
-        Instant begin = options.slots().beginOf(slot);
+        Instant begin = options.slots().recordedBeginOf(slot);
         return new JobRecord(slot, lease.fencingToken(), options.owner(), Optional.of(begin), Instant.EPOCH).write();
     }
 

@@ -3,9 +3,11 @@ package io.pinfold.locks;
 import io.pinfold.client.Blocking;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.Period;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
+import java.time.zone.ZoneOffsetTransition;
 
 /** Divides time into numbered slots, one for each run of a job. Immutable. */
 interface JobSlots {
@@ -14,6 +16,11 @@ interface JobSlots {
 
     /** {@return the beginning of a slot} */
     Instant beginOf(long slot);
+
+    /** {@return the time by which a record identifies a slot} Every release must find that time in the same slot. */
+    default Instant recordedBeginOf(long slot) {
+        return beginOf(slot);
+    }
 
     /** {@return whether a new job has to wait for slot 0 at this time} */
     default boolean isBeforeStart(Instant time) {
@@ -83,8 +90,17 @@ interface JobSlots {
             return slot;
         }
 
+        /** If the clock skips a slot's time of day, the slot begins at the end of that gap, when schedulers run what they have missed. */
         @Override
         public Instant beginOf(long slot) {
+            LocalDateTime local = first.toLocalDateTime().plus(length.multipliedBy(Math.toIntExact(slot)));
+            ZoneOffsetTransition change = first.getZone().getRules().getTransition(local);
+            return change != null && change.isGap() ? change.getInstant() : recordedBeginOf(slot);
+        }
+
+        /** Before 4.0.0, a gap delayed a slot by its whole length, so those releases would take its true beginning for the previous slot. */
+        @Override
+        public Instant recordedBeginOf(long slot) {
             return first.plus(length.multipliedBy(Math.toIntExact(slot)))
                     .withEarlierOffsetAtOverlap() // the end of daylight saving time repeats an hour
                     .toInstant();

@@ -23,6 +23,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.Period;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -60,6 +62,22 @@ class JobGuardTest extends RecipeScene {
         assertTrue(there.runIfDue(run -> slots.add(run.slot())));
 
         assertEquals(List.of(10L, 11L), slots);
+    }
+
+    @Test
+    void periodThatBeginsInAGapOfTheClockIsRecordedAsEarlierReleasesExpect() throws Exception {
+        Instant endOfGap = Instant.parse("2026-03-29T01:00:00Z");
+        JobGuard nightly = hourly(client)
+                .period(Period.ofDays(1), ZonedDateTime.parse("2026-03-28T02:30+01:00[Europe/Berlin]"))
+                .clock(InstantSource.fixed(endOfGap))
+                .build();
+
+        assertTrue(nightly.runIfDue(run -> assertEquals(endOfGap, run.slotBegin())));
+
+        JobRecord record = JobRecord.read(client.get(nightly.path())).orElseThrow();
+        assertEquals(1, record.slot());
+        assertEquals(Optional.of(Instant.parse("2026-03-29T01:30:00Z")), record.begin());
+        assertFalse(nightly.runIfDue(run -> {}));
     }
 
     @Test

@@ -104,11 +104,24 @@ class JobScheduleTest {
                 new JobSlots.Calendar(Period.ofDays(1), first.atTime(2, 30).atZone(zone));
 
         for (int day = 0; day < 365; day++) {
-            ZonedDateTime run = first.plusDays(day).atTime(2, 30).atZone(zone);
+            ZonedDateTime shifted = first.plusDays(day).atTime(2, 30).atZone(zone);
+            ZonedDateTime run = shifted.getHour() == 2 ? shifted : shifted.withMinute(0); // 03:00 after the gap
             assertEquals(day, nightly.slotAt(run.toInstant()), run.toString());
             assertEquals(day - 1, nightly.slotAt(run.toInstant().minusMillis(1)), run.toString());
             assertEquals(run.toInstant(), nightly.beginOf(day));
         }
+    }
+
+    @Test
+    void recordOfASlotThatBeginsInAGapHasTheTimeThatEarlierReleasesExpect() {
+        JobSlots nightly =
+                new JobSlots.Calendar(Period.ofDays(1), ZonedDateTime.parse("2026-03-28T02:30+01:00[Europe/Berlin]"));
+        Instant endOfGap = Instant.parse("2026-03-29T01:00:00Z");
+        JobSchedule schedule = new JobSchedule(nightly, 0);
+
+        assertEquals(OptionalLong.of(1), schedule.due(read("0 7 host/1\n2026-03-28T01:30:00Z", NIGHT), endOfGap));
+        assertEquals(Instant.parse("2026-03-29T01:30:00Z"), nightly.recordedBeginOf(1));
+        assertEquals(OptionalLong.empty(), schedule.due(read("1 8 host/1\n2026-03-29T01:30:00Z", endOfGap), endOfGap));
     }
 
     @Test

@@ -105,6 +105,8 @@ class TidyTest {
                             "IdlePutTrial.java",
                             "SemaphoreTrial.java",
                             "KeyedQueueTrial.java",
+                            // it waits for the start of a period, and for a signal that may never come
+                            "JobCommand.java",
                             // applications of users, whose work takes time
                             "ShopInstance.java",
                             "OrderIdsMain.java",

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param slotBegin the start of that period
  * @param time when the run failed, by its owner's clock. Unlike the znode's own time, it survives a restore
  * @param count the number of runs that have failed since the last success
- * @param exceptionClass the name of the exception's class
+ * @param exceptionClass the name of the exception's class, or the message of a {@link CommandFailure}
  * @param owner the name of the process
  */
 public record StoredFailure(

@@ -48,6 +48,16 @@ final class Child {
         guard.guard(family);
     }
 
+    /** {@return the files that the name of a program can mean, in the order in which a shell tries them} */
+    static List<File> candidates(String program) {
+        return program.contains(File.separator)
+                ? List.of(new File(program))
+                : Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
+                        .map(directory -> new File(directory.isEmpty() ? "." : directory, program))
+                        .filter(File::isFile)
+                        .toList();
+    }
+
     /** {@return the exit code, when the command has ended; 128 and more for a signal} */
     CompletableFuture<Integer> ended() {
         return root.onExit().thenApply(Process::exitValue);

@@ -13,7 +13,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Guards the command of {@code lock} and {@code elect} if no {@code --} precedes it, because picocli then takes Pinfold's options from
+ * Guards the command of {@code lock}, {@code elect} and {@code job} if no {@code --} precedes it, because picocli then takes Pinfold's options from
  * among its arguments. Those that were almost certainly meant for the command are refused. The others only cause a warning, because
  * working scripts rely on them. Stateless.
  */

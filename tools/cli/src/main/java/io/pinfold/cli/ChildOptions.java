@@ -4,6 +4,7 @@ import io.pinfold.shell.DurationConverter;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -19,10 +20,16 @@ final class ChildOptions {
                     + " the znode of the lease (which a transaction can check), and PINFOLD_SESSION is the session ID."
                     + " PINFOLD_SERVERS and the variables of the security options let a pinfold command inside COMMAND use"
                     + " the same servers and credentials.";
+    static final String JAVA_OPTIONS =
+            "Java options: COMMAND gets JAVA_TOOL_OPTIONS, JDK_JAVA_OPTIONS and _JAVA_OPTIONS unchanged. Except on Windows,"
+                    + " pinfold's own Java does not see the agents, JMX, the collector and logging in them, unless these are"
+                    + " in a file of options. It sees all other options, such as a JAAS file.";
     static final String LOSS =
             "Losing the lease: COMMAND and all processes that it started receive SIGTERM, and SIGKILL after --grace. By"
                     + " default, they have exited before the server can grant the lock or the leadership to another"
-                    + " process. A lost connection alone does not end the lease, because the session may survive it.";
+                    + " process. A lost connection alone does not end the lease, because the session may survive it."
+                    + " pinfold names the processes that it could not end, such as those of another user. On Linux, it"
+                    + " refuses a COMMAND that begins with sudo or a similar program, unless it may signal all users.";
     static final String SIGNALS =
             "Signals: pinfold forwards SIGTERM, SIGINT and SIGHUP to COMMAND as SIGTERM. When COMMAND has then exited, or"
                     + " if its exit code says that such a signal, SIGQUIT or SIGKILL has ended it, its remaining processes"
@@ -43,7 +50,7 @@ final class ChildOptions {
         STOP
     }
 
-    @Parameters(index = "0", paramLabel = "PATH", description = "Path of the lock or the election.")
+    @Parameters(index = "0", paramLabel = "PATH", description = "Path of the lock, the election or the job.")
     private String path = "";
 
     @Parameters(
@@ -52,13 +59,6 @@ final class ChildOptions {
             paramLabel = "COMMAND",
             description = "The command and its arguments. Put -- before it.")
     private List<String> command = List.of();
-
-    @Option(
-            names = "--wait",
-            paramLabel = "TIME",
-            converter = DurationConverter.class,
-            description = "Maximum time to wait, such as 500ms, 30s or 5m; default: no limit.")
-    private @Nullable Duration wait;
 
     @Option(
             names = "--grace",
@@ -89,10 +89,10 @@ final class ChildOptions {
         return command;
     }
 
-    /** {@return how long to wait for one's turn at most, or null for as long as it takes} */
-    @Nullable
-    Duration timeout() {
-        return wait;
+    /** Refuses a command that could not be ended, and warns if it has lost arguments. Call it before anything is acquired. */
+    void check(CommandSpec spec) {
+        ChildArguments.warnIfChanged(spec, command);
+        UserSwitch.refuse(command);
     }
 
     /** {@return how long the command may take to end; by default it is gone before the server can give the place away} */

@@ -41,6 +41,8 @@ import picocli.CommandLine.Spec;
             "",
             ChildOptions.ENVIRONMENT + " PINFOLD_TERM equals the token, and PINFOLD_CANDIDATE is the candidate's name.",
             "",
+            ChildOptions.JAVA_OPTIONS,
+            "",
             ChildOptions.LOSS,
             "",
             ChildOptions.SIGNALS,
@@ -70,6 +72,9 @@ final class ElectCommand implements Callable<Integer> {
     private boolean selector;
 
     @Mixin
+    private WaitOption waiting;
+
+    @Mixin
     private ChildOptions child;
 
     private final ServerOptions servers;
@@ -81,13 +86,13 @@ final class ElectCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Logging.errorsOnly();
-        ChildArguments.warnIfChanged(spec, child.command());
+        child.check(spec);
         PrintWriter err = spec.commandLine().getErr();
         try (SignalRelay signals = SignalRelay.toThisThread();
                 PinfoldClient client = signals.closing(servers.connect("elect"));
                 LeaderElection election = election(client)) {
-            LeasedCommandRunner run = new LeasedCommandRunner(client, servers, child, err);
-            Duration wait = child.timeout();
+            LeasedCommandRunner run = new LeasedCommandRunner(client, servers, child, err, true);
+            Duration wait = waiting.timeout();
             while (true) {
                 Optional<Leadership> elected =
                         wait == null ? Optional.of(election.campaign()) : election.tryCampaign(wait);
@@ -99,7 +104,7 @@ final class ElectCommand implements Callable<Integer> {
                     return Failure.NOT_IN_TIME;
                 }
                 LeasedCommandRunner.Outcome outcome = lead(run, elected.get());
-                if (!again || !outcome.lost()) {
+                if (!again || !outcome.mayRunAgain()) {
                     signals.endsWith(outcome.exitCode());
                     return outcome.exitCode();
                 }

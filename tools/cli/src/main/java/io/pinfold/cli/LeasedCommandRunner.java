@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.Stream;
 
 /**
  * Runs a command while a lease is held, and ends it when the lease is lost. Confined to the thread that runs it, which is
@@ -28,7 +27,7 @@ final class LeasedCommandRunner {
     /** The exit codes after SIGHUP, SIGINT, SIGQUIT, SIGKILL and SIGTERM. Such a command has not left its processes on purpose. */
     private static final Set<Integer> ENDED_BY_SIGNAL = Set.of(129, 130, 131, 137, 143);
     /** A command that handles a signal to all processes can exit before this process has noticed that signal. */
-    private static final Duration SIGNAL_DELAY = Duration.ofSeconds(1);
+    static final Duration SIGNAL_DELAY = Duration.ofSeconds(1);
 
     private static final Duration REMINDER = Duration.ofSeconds(10);
 
@@ -36,26 +35,33 @@ final class LeasedCommandRunner {
     private final ServerOptions servers;
     private final ChildOptions options;
     private final PrintWriter err;
+    /** If this is false, the command runs on without its lease, because nobody would repeat it. */
+    private final boolean stopsOnLoss;
 
     /**
      * How it ended.
      *
      * @param exitCode the command's own, or why there is none
-     * @param lost whether the lease was lost while the command ran, and no signal has asked this process to end
+     * @param signalled whether a signal has asked this process to end
+     * @param mayRunAgain whether only the loss of the lease has ended the command, and none of its processes is left
      */
-    record Outcome(int exitCode, boolean lost) {}
+    record Outcome(int exitCode, boolean signalled, boolean mayRunAgain) {}
 
-    LeasedCommandRunner(PinfoldClient client, ServerOptions servers, ChildOptions options, PrintWriter err) {
+    LeasedCommandRunner(
+            PinfoldClient client, ServerOptions servers, ChildOptions options, PrintWriter err, boolean stopsOnLoss) {
         this.client = client;
         this.servers = servers;
         this.options = options;
         this.err = err;
+        this.stopsOnLoss = stopsOnLoss;
     }
 
     /** Runs the command to its end; the lease is the caller's to close, after that. */
     Outcome run(String path, Lease lease, Map<String, String> more) throws InterruptedException {
         CompletableFuture<String> over = new CompletableFuture<>();
-        lease.lost().thenAccept(lost -> over.complete(sentence(lost.reason())));
+        if (stopsOnLoss) {
+            lease.lost().thenAccept(lost -> over.complete(sentence(lost.reason())));
+        }
         Subscription news = client.addSessionListener((session, state) -> stopIfUncertain(lease, over));
         RunMark mark = RunMark.create();
         try (OrphanGuard guard = new OrphanGuard(mark, grace())) {
@@ -64,7 +70,8 @@ final class LeasedCommandRunner {
             return run(new Child(options.command(), environment(path, lease, more), mark, guard), lease, over);
         } catch (IOException e) {
             err.println("pinfold: " + e.getMessage());
-            return new Outcome(isNotExecutable(options.command().getFirst()) ? NOT_EXECUTABLE : NOT_FOUND, false);
+            return new Outcome(
+                    isNotExecutable(options.command().getFirst()) ? NOT_EXECUTABLE : NOT_FOUND, false, false);
         } finally {
             news.close();
         }
@@ -87,14 +94,19 @@ final class LeasedCommandRunner {
         } catch (ExecutionException e) {
             throw new IllegalStateException(e.getCause()); // neither fails
         }
-        if (!over.isDone() && lease.state() != LeaseState.LOST) {
+        if (!over.isDone() && (!stopsOnLoss || lease.state() != LeaseState.LOST)) {
             tell("the command exited with code " + ended.join());
-            return new Outcome(ended.join(), false);
+            return new Outcome(ended.join(), isSignalled, false);
         }
         String why = over.getNow("the lease was lost while the command was exiting");
         err.println("pinfold: lost " + lease.path() + ": " + why);
         child.end(grace());
-        return new Outcome(Failure.LOST, !isSignalled);
+        String survivors = child.remaining();
+        if (!survivors.isEmpty()) {
+            err.println("pinfold: these processes could not be ended, and run on without the lease: " + survivors
+                    + ". If they belong to another user, run pinfold as that user");
+        }
+        return new Outcome(Failure.LOST, isSignalled, !isSignalled && survivors.isEmpty());
     }
 
     /** Waits for as long as the lease is held, because SIGKILL would cut a slow planned stop short. */
@@ -105,16 +117,11 @@ final class LeasedCommandRunner {
     }
 
     /**
-     * Looks for the program as a shell does. Java reports why a start failed only in a message, which changes between releases. If an
-     * executable file does not start, its interpreter is missing, which counts as not found.
+     * Java reports why a start failed only in a message, which changes between releases. If an executable file does not start,
+     * its interpreter is missing, which counts as not found.
      */
     private static boolean isNotExecutable(String program) {
-        List<File> files = program.contains(File.separator)
-                ? List.of(new File(program))
-                : Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-                        .map(directory -> new File(directory.isEmpty() ? "." : directory, program))
-                        .filter(File::isFile)
-                        .toList();
+        List<File> files = Child.candidates(program);
         return files.stream().anyMatch(File::exists)
                 && files.stream().noneMatch(file -> file.isFile() && file.canExecute());
     }

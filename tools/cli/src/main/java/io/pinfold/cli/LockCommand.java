@@ -39,6 +39,8 @@ import picocli.CommandLine.Spec;
             "",
             ChildOptions.ENVIRONMENT,
             "",
+            ChildOptions.JAVA_OPTIONS,
+            "",
             ChildOptions.LOSS,
             "",
             ChildOptions.SIGNALS,
@@ -57,6 +59,9 @@ final class LockCommand implements Callable<Integer> {
     private @Nullable String owner;
 
     @Mixin
+    private WaitOption waiting;
+
+    @Mixin
     private ChildOptions child;
 
     private final ServerOptions servers;
@@ -68,13 +73,13 @@ final class LockCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Logging.errorsOnly();
-        ChildArguments.warnIfChanged(spec, child.command());
+        child.check(spec);
         PrintWriter err = spec.commandLine().getErr();
         try (SignalRelay signals = SignalRelay.toThisThread();
                 PinfoldClient client = signals.closing(servers.connect("lock"))) {
             Optional<Lease> held = acquire(client);
             if (held.isEmpty()) {
-                Duration wait = child.timeout();
+                Duration wait = waiting.timeout();
                 err.println("pinfold: could not acquire the lock " + child.path()
                         + (once || wait == null ? "" : " within " + DurationConverter.words(wait))
                         + "; to see who holds it, run: pinfold why "
@@ -83,7 +88,7 @@ final class LockCommand implements Callable<Integer> {
             }
             try (Lease lease = held.get()) {
                 LeasedCommandRunner.Outcome outcome =
-                        new LeasedCommandRunner(client, servers, child, err).run(child.path(), lease, Map.of());
+                        new LeasedCommandRunner(client, servers, child, err, true).run(child.path(), lease, Map.of());
                 signals.endsWith(outcome.exitCode());
                 return outcome.exitCode();
             }
@@ -99,7 +104,7 @@ final class LockCommand implements Callable<Integer> {
         if (once) {
             return lock.tryAcquire();
         }
-        Duration wait = child.timeout();
+        Duration wait = waiting.timeout();
         return wait == null ? Optional.of(lock.acquire()) : lock.tryAcquire(wait);
     }
 }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** Reads what Linux shows of a process in {@code /proc}. Other systems show nothing. Stateless. */
 final class ProcFs {
@@ -13,6 +14,8 @@ final class ProcFs {
     private static final int STATE = 0;
     private static final int SESSION = 3;
     private static final int THREADS = 17;
+
+    private static final String CAPABILITIES = "CapEff:";
 
     private ProcFs() {}
 
@@ -37,6 +40,16 @@ final class ProcFs {
     /** {@return the environment with which a process started, unless it has overwritten that; empty if it is unknown} */
     static String environment(ProcessHandle process) {
         return read(process, "environ");
+    }
+
+    /** {@return the effective capabilities of this process as a bit mask; empty if they are unknown} */
+    static OptionalLong ownCapabilities() {
+        return read(ProcessHandle.current(), "status")
+                .lines()
+                .filter(line -> line.startsWith(CAPABILITIES))
+                .mapToLong(line -> Long.parseUnsignedLong(
+                        line.substring(CAPABILITIES.length()).strip(), 16))
+                .findFirst();
     }
 
     private static List<String> stat(ProcessHandle process) {

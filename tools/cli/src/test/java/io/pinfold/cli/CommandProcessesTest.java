@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pinfold.election.LeaderObserver;
 import io.pinfold.locks.DistributedLock;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** Which processes {@code lock} and {@code elect} end and wait for. Each test has a session of its own, and signals nothing else. */
+/** Which processes {@code lock}, {@code elect} and {@code job} end and wait for. Each test has a session of its own, and signals nothing else. */
 @EnabledOnOs(OS.LINUX)
 @Tag("slow")
 class CommandProcessesTest extends CommandScene {
@@ -177,6 +178,43 @@ class CommandProcessesTest extends CommandScene {
 
         await().until(() -> !pinfold.isAlive());
         assertEquals(75, pinfold.exitValue(), output());
+    }
+
+    /** Only root can take the right to signal other users away from pinfold, and leave it the right to become one. */
+    @Test
+    @Tag("long")
+    void processOfAnotherUserIsRefusedOrNamedWhenItOutlivesTheLease() throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "Only root can change its user");
+        String elect =
+                "exec setpriv --bounding-set -kill --inh-caps -kill sh pinfold elect --again --grace 0s $LOCK -- ";
+        String otherUser = "setpriv --reuid 65534 sleep 180";
+        assertEquals(2, start("", elect + otherUser).waitFor());
+        assertTrue(output().contains("nothing was run, because setpriv would run the command as another"), output());
+
+        Process pinfold = start("echo $$ >job.new; mv job.new job.pid; exec " + otherUser, elect + "sh command");
+        ProcessHandle job = worker("job");
+        await().until(() ->
+                job.info().user().filter(user -> !user.equals("root")).isPresent());
+        try (LeaderObserver observer = LeaderObserver.at(client, path)) {
+            assertTrue(server.expireSession(
+                    observer.awaitLeader(Duration.ofMinutes(1)).orElseThrow().sessionId()));
+        }
+
+        assertEquals(75, pinfold.waitFor());
+        assertTrue(output().contains("run on without the lease: " + job.pid()), output());
+    }
+
+    /** As at a reboot, the command can exit before pinfold has noticed its own signal. */
+    @Test
+    void signalToTheWholeGroupLeavesAJobDueAlthoughItExitsWithZero() throws Exception {
+        Files.createFile(dir.resolve("finish"));
+        Process pinfold = start("", "exec sh pinfold job --every 9999mo --zone UTC $LOCK -- sh worker job");
+        worker("job");
+
+        signalGroup("TERM", pinfold);
+
+        assertEquals(143, pinfold.waitFor(), output());
+        assertEquals(0, client.get(path).stat().dataLength());
     }
 
     private void assertLockIsHeldUntilTheEndOf(String name, ProcessHandle worker, Process pinfold) throws Exception {

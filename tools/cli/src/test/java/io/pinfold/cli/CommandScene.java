@@ -5,6 +5,7 @@ import io.pinfold.server.PinfoldServer;
 import io.pinfold.server.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,7 +25,7 @@ abstract class CommandScene {
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
-        server = PinfoldServer.start(ServerConfig.standalone());
+        server = PinfoldServer.start(ServerConfig.standalone().withFourLetterWords(Set.of("srvr", "cons")));
         client = PinfoldClient.connect(server.connectString());
     }
 

@@ -63,6 +63,7 @@ class MissingEvidenceTest {
             bench                  | --connect {servers} read --clients 1 --warmup 100ms --duration 1s
             lock                   | --connect {servers} --wait 5s /locks/free -- true
             elect                  | --connect {servers} --wait 5s /election -- true
+            job                    | --connect {servers} --every 9999mo --zone UTC /job -- true
             config check           | {config}
             watchdog               | --connect {servers} {new}
             GET /readyz            |
@@ -98,7 +99,7 @@ class MissingEvidenceTest {
             1    | the ensemble has no leader         | move check
             1    | has not taken over from ZooKeeper  | move verify
             0    | read                               | bench
-            0    |                                    | lock, elect
+            0    |                                    | lock, elect, job
             0    | can be used                        | config check
             ...  | watching the processes             | watchdog
             200  | ok                                 | GET /readyz, GET /livez
@@ -108,7 +109,7 @@ class MissingEvidenceTest {
             NO_QUORUM
             1    | no quorum: member 1                | status
             1    | the members [2, 3] are missing     | status HOST:PORT
-            69   | could not connect                  | why, queue list, publish --dry-run, get, watch, restore --dry-run, undo, bench, lock, elect, move check
+            69   | could not connect                  | why, queue list, publish --dry-run, get, watch, restore --dry-run, undo, bench, lock, elect, job, move check
             1    | may lack the latest changes        | backup, export
             503  | the members [2, 3] are missing     | GET /readyz
             200  |                                    | GET /startz, GET /livez, GET /commands/ruok
@@ -121,7 +122,7 @@ class MissingEvidenceTest {
             READ_ONLY
             1    | no quorum: member 1                | status
             1    | the members [2, 3] are missing     | status HOST:PORT
-            69   | could not connect                  | why, queue list, publish --dry-run, get, watch, restore --dry-run, undo, bench, lock, elect
+            69   | could not connect                  | why, queue list, publish --dry-run, get, watch, restore --dry-run, undo, bench, lock, elect, job
             1    | may lack the latest changes        | backup
             503  | the members [2, 3] are missing     | GET /readyz
             200  |                                    | GET /startz, GET /livez, GET /commands/ruok
@@ -137,7 +138,7 @@ class MissingEvidenceTest {
             0    | last change:                       | backup
             1    | may lack the latest changes        | export
             200  | ok                                 | GET /readyz
-            -    | a majority serves                  | why, queue list, publish --dry-run, ls, get, stat, tree, find, watch, restore --dry-run, undo, bench, lock, elect, watchdog, GET /startz, GET /livez, GET /commands/ruok
+            -    | a majority serves                  | why, queue list, publish --dry-run, ls, get, stat, tree, find, watch, restore --dry-run, undo, bench, lock, elect, job, watchdog, GET /startz, GET /livez, GET /commands/ruok
             -    | asks no server                     | backup --verify, history, import, config check, move verify
             -    | follows no ensemble                | move status, move check
             -    | see PagesBrowserTest               | GET /console/api/ensemble
@@ -147,14 +148,14 @@ class MissingEvidenceTest {
             0    | cannot be reached                  | status HOST:PORT
             1    | lack the latest changes            | backup, undo
             200  | ok                                 | GET /readyz
-            -    | a majority serves                  | why, queue list, publish --dry-run, ls, get, stat, tree, find, watch, restore --dry-run, bench, lock, elect, watchdog, GET /startz, GET /livez, GET /commands/ruok, GET /console/api/ensemble
+            -    | a majority serves                  | why, queue list, publish --dry-run, ls, get, stat, tree, find, watch, restore --dry-run, bench, lock, elect, job, watchdog, GET /startz, GET /livez, GET /commands/ruok, GET /console/api/ensemble
             -    | asks no server                     | backup --verify, history, export, import, config check, move verify
             -    | follows no ensemble                | move status, move check
 
             LAGGING_MEMBER
             1    | changes behind                     | status
             1    | has stored nothing for             | status HOST:PORT
-            69   | could not connect                  | why, queue list, publish --dry-run, get, watch, restore --dry-run, undo, bench, lock, elect
+            69   | could not connect                  | why, queue list, publish --dry-run, get, watch, restore --dry-run, undo, bench, lock, elect, job
             1    | may lack the latest changes        | backup
             503  | has stored nothing for             | GET /readyz, GET /startz
             200  |                                    | GET /livez, GET /commands/ruok
@@ -168,7 +169,7 @@ class MissingEvidenceTest {
             1    | only 0 MB of free disk space       | status, status HOST:PORT
             0    | data of the application            | get
             0    | last change:                       | backup
-            1    | its disk is full                   | restore --dry-run, undo, bench, lock, elect
+            1    | its disk is full                   | restore --dry-run, undo, bench, lock, elect, job
             200  |                                    | GET /readyz, GET /startz, GET /livez, GET /commands/ruok
             -    | reads go on                        | why, queue list, publish --dry-run, ls, stat, tree, find, watch, watchdog
             -    | asks no server                     | backup --verify, history, export, import, config check, move verify
@@ -178,7 +179,7 @@ class MissingEvidenceTest {
             PAUSED_SERVER
             1    | down: no server answers            | status
             1    | no admin server answers            | status HOST:PORT
-            69   | could not connect                  | why, queue list, publish --dry-run, get, watch, restore --dry-run, undo, bench, lock, elect, move check
+            69   | could not connect                  | why, queue list, publish --dry-run, get, watch, restore --dry-run, undo, bench, lock, elect, job, move check
             1    | does not answer                    | move status
             -    | like get                           | ls, stat, tree, find
             -    | has no other member                | backup
@@ -190,7 +191,7 @@ class MissingEvidenceTest {
             STOPPED_SERVERS
             1    | down: no server answers            | status
             1    | no admin server answers            | status HOST:PORT
-            69   | Connection refused                 | why, queue list, publish --dry-run, get, watch, restore --dry-run, undo, bench, lock, elect, move check
+            69   | Connection refused                 | why, queue list, publish --dry-run, get, watch, restore --dry-run, undo, bench, lock, elect, job, move check
             1    | does not answer                    | move status
             1    | may lack the latest changes        | backup, export
             -    | like get                           | ls, stat, tree, find
@@ -204,21 +205,21 @@ class MissingEvidenceTest {
             1    | is not a Pinfold backup            | backup --verify, restore --dry-run
             1    | neither a snapshot nor a log       | import
             1    | has not taken over from ZooKeeper  | move verify
-            -    | reads no directory                 | status, status HOST:PORT, why, queue list, publish --dry-run, ls, get, stat, tree, find, watch, bench, lock, elect, move status, move check, GET /readyz, GET /startz, GET /livez, GET /commands/ruok, GET /console/api/ensemble
+            -    | reads no directory                 | status, status HOST:PORT, why, queue list, publish --dry-run, ls, get, stat, tree, find, watch, bench, lock, elect, job, move status, move check, GET /readyz, GET /startz, GET /livez, GET /commands/ruok, GET /console/api/ensemble
             -    | may begin with an empty one        | config check, watchdog
 
             NO_PERMISSION
             77   | /app                               | ls, get, stat, tree, find, watch, restore --dry-run, publish --dry-run
             77   | /queue                             | queue list
             77   | /locks/held                        | why
-            -    | reads no znode                     | status, status HOST:PORT, bench, lock, elect, config check, watchdog, GET /readyz, GET /startz, GET /livez, GET /commands/ruok
+            -    | reads no znode                     | status, status HOST:PORT, bench, lock, elect, job, config check, watchdog, GET /readyz, GET /startz, GET /livez, GET /commands/ruok
             -    | reads files                        | backup, backup --verify, history, undo, export, import, move verify
             -    | follows no ensemble                | move status, move check
             -    | see PagesBrowserTest               | GET /console/api/ensemble
 
             NO_CERTIFICATE
             1    | unknown:                           | status
-            69   | could not connect                  | why, queue list, publish --dry-run, get, watch, restore --dry-run, undo, bench, lock, elect, move check
+            69   | could not connect                  | why, queue list, publish --dry-run, get, watch, restore --dry-run, undo, bench, lock, elect, job, move check
             1    |                                    | move status
             -    | like get                           | ls, stat, tree, find
             -    | asks no server                     | backup, backup --verify, history, export, import, config check, move verify
@@ -230,7 +231,7 @@ class MissingEvidenceTest {
             1    |                                    | move status
             0    | ready                              | status HOST:PORT
             1    | larger than the old ones is unknown | restore --dry-run
-            -    | uses no such word                  | why, queue list, publish --dry-run, ls, get, stat, tree, find, watch, backup, backup --verify, history, undo, export, import, move check, move verify, bench, lock, elect, config check, watchdog, GET /readyz, GET /startz, GET /livez, GET /commands/ruok
+            -    | uses no such word                  | why, queue list, publish --dry-run, ls, get, stat, tree, find, watch, backup, backup --verify, history, undo, export, import, move check, move verify, bench, lock, elect, job, config check, watchdog, GET /readyz, GET /startz, GET /livez, GET /commands/ruok
             -    | see PagesBrowserTest               | GET /console/api/ensemble
 
             ANOTHER_ENSEMBLE
@@ -241,7 +242,7 @@ class MissingEvidenceTest {
             1    | /app does not exist                | publish --dry-run
             0    | 4 znodes to create                 | restore --dry-run
             -    | serves without peers               | backup
-            -    | cannot know                        | status HOST:PORT, watch, bench, lock, elect, watchdog, GET /readyz, GET /startz, GET /livez, GET /commands/ruok, GET /console/api/ensemble
+            -    | cannot know                        | status HOST:PORT, watch, bench, lock, elect, job, watchdog, GET /readyz, GET /startz, GET /livez, GET /commands/ruok, GET /console/api/ensemble
             -    | asks no server                     | backup --verify, history, export, import, config check, move verify
             -    | follows no ensemble                | move status, move check
 
@@ -253,7 +254,7 @@ class MissingEvidenceTest {
             0    | last change:                       | backup
             0    | /gone is restored                  | undo
             0    | /app                               | history
-            0    |                                    | lock, elect
+            0    |                                    | lock, elect, job
             ...  | changed   /app                     | watch
             -    | judges no time                     | status HOST:PORT, publish --dry-run, ls, get, stat, tree, find, bench, watchdog, GET /readyz, GET /startz, GET /livez, GET /commands/ruok, GET /console/api/ensemble
             -    | asks no server                     | backup --verify, export, import, config check, move verify

@@ -77,6 +77,23 @@ class WhyJobTest extends CommandScene {
     }
 
     @Test
+    void ownerCannotForgeALineOrControlTheTerminal() throws InterruptedException {
+        JobGuard job = job("/forged", "one\n  ! forged\r\u001b[2J\u009b", TODAY).build();
+        try (JobRun run = job.tryBegin().orElseThrow()) {
+            run.complete();
+
+            String out = why("/forged");
+
+            assertEquals(
+                    2,
+                    out.lines()
+                            .filter(line -> line.contains("one\\x0a  ! forged\\x0d\\x1b[2J\\x9b"))
+                            .count(),
+                    out);
+        }
+    }
+
+    @Test
     void otherChildNamedFailureDoesNotMakeAJob() {
         client.create("/modes/failure", "open".getBytes(UTF_8), CreateOptions.PERSISTENT.withParents());
 

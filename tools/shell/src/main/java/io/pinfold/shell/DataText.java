@@ -44,6 +44,11 @@ public final class DataText {
         return shown.toString();
     }
 
+    /** {@return text for one line of a terminal} Line breaks are escaped too, so that the text cannot forge another line. */
+    public static String visibleLine(String text) {
+        return visible(text.getBytes(UTF_8)).replace("\n", escaped('\n'));
+    }
+
     private static String escaped(int code) {
         return String.format(Locale.ROOT, "\\x%02x", code);
     }

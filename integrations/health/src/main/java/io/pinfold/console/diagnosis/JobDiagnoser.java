@@ -9,6 +9,7 @@ import io.pinfold.client.PinfoldClient;
 import io.pinfold.console.diagnosis.RecipeLayout.JobRecord;
 import io.pinfold.locks.DistributedLock;
 import io.pinfold.locks.LockPlace;
+import io.pinfold.locks.format.CommandFailure;
 import io.pinfold.locks.format.StoredFailure;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -65,6 +66,9 @@ record JobDiagnoser(PinfoldClient client, String path) {
 
     /** {@return the last line about a job with these facts} A run that hangs looks like a long one. */
     static String conclusion(Map<String, String> facts) {
+        if (facts.getOrDefault(EXCEPTION, "").startsWith(CommandFailure.PREFIX)) {
+            return "the job has failed; look for the command's output on the host that ran it";
+        }
         return facts.containsKey(FAILED_RUN)
                 ? "the job has failed; the exception's message is in the log of the process that ran it"
                 : "the servers know neither the job's schedule nor every failure, so check the time of the last run";
