@@ -32,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -227,6 +228,7 @@ record ConfigWrites(RecipeClient client, KeyPaths keys) {
      */
     private final class Attempt<R> {
         private final List<String> paths;
+        private final Set<String> ancestors;
         private final Function<Map<String, Optional<Node>>, Decision<R>> decide;
         private final AsyncClient async = async();
         private final CompletableFuture<R> result = new CompletableFuture<>();
@@ -236,6 +238,7 @@ record ConfigWrites(RecipeClient client, KeyPaths keys) {
 
         Attempt(List<String> paths, Function<Map<String, Optional<Node>>, Decision<R>> decide) {
             this.paths = paths;
+            this.ancestors = keys.ancestorsOf(paths);
             this.decide = decide;
         }
 
@@ -260,12 +263,7 @@ record ConfigWrites(RecipeClient client, KeyPaths keys) {
         /** Reads the keys and their ancestors. */
         private CompletableFuture<Void> read(Map<String, CompletableFuture<Optional<Node>>> looks) {
             paths.forEach(path -> looks.put(path, find(async, path)));
-            for (String path : paths) {
-                for (String at = path; !at.equals(ZnodePath.ROOT); ) {
-                    at = ZnodePath.parent(at);
-                    looks.computeIfAbsent(at, this::findWithoutData);
-                }
-            }
+            ancestors.forEach(path -> looks.computeIfAbsent(path, this::findWithoutData));
             return CompletableFuture.allOf(looks.values().toArray(new CompletableFuture<?>[0]));
         }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.Acl;
+import io.pinfold.BadArgumentsException;
 import io.pinfold.CreateMode;
 import io.pinfold.NoAuthException;
 import io.pinfold.Op;
@@ -38,6 +39,22 @@ class NewKeysTest {
 
         assertProtected(
                 acl, owner, stranger, "db", "db/main", "db/main/password", "db-user", "token", "token/_pinfold-staged");
+    }
+
+    @Test
+    void keyWithTooManyLevelsIsRefusedBeforeAnythingIsRead(PinfoldClient client) {
+        try (ConfigTree tree = ConfigTree.at(client, root)) {
+            String key = "a/".repeat(20_000) + "a";
+
+            BadArgumentsException refusal =
+                    assertThrows(BadArgumentsException.class, () -> tree.publish(Map.of(key, DATA)));
+
+            assertTrue(refusal.getMessage().contains("too many levels"), refusal::getMessage);
+            assertThrows(BadArgumentsException.class, () -> tree.update(key, Codec.TEXT, "", old -> "new"));
+            assertEquals(Optional.empty(), client.exists(root));
+            assertEquals(
+                    1, tree.publish(Map.of("a/".repeat(200) + "a", DATA)).keys().size());
+        }
     }
 
     @Test
