@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,16 @@ class WrongFileTest extends CommandScene {
                 IntStream.range(0, 30_000).mapToObj(i -> "key" + i + "=" + i).toList());
 
         assertRefused("limit is 1 MB", "publish /many --parents --connect SERVER --file " + file);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, limit of 8 MB", "31000, limit is 1 MB"})
+    void valueOf31MegabytesIsRefused(int lines, String reason) throws IOException, InterruptedException {
+        Path file = Files.writeString(dir.resolve("value"), "key=");
+        Files.writeString(
+                file, ("x".repeat(31_000_000 / lines) + "\\\n ").repeat(lines) + "x", StandardOpenOption.APPEND);
+
+        assertRefused(reason, "publish /value --parents --connect SERVER --file " + file);
     }
 
     private void assertRefused(String reason, String command) throws IOException, InterruptedException {

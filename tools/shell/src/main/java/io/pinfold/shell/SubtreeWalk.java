@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * their metadata in pages, so that the size of the tree does not matter. What is created or deleted meanwhile may be met or
  * not. Confined to one thread.
  */
-final class SubtreeWalk {
+public final class SubtreeWalk {
     /** Learns what there is. */
-    interface Visitor {
+    public interface Visitor {
         /** A znode exists. Its siblings are told next, and then what is below them. */
         default void found(String path) throws IOException {}
 
@@ -61,7 +61,8 @@ final class SubtreeWalk {
     private final ReadAhead reads;
     private final Deque<Siblings> way = new ArrayDeque<>();
 
-    SubtreeWalk(PinfoldClient client, Visitor visitor) {
+    /** Prepares a walk that tells a visitor what it finds. */
+    public SubtreeWalk(PinfoldClient client, Visitor visitor) {
         this.client = client;
         this.visitor = visitor;
         this.reads = new ReadAhead(client);
@@ -73,7 +74,7 @@ final class SubtreeWalk {
      * @param complaints gets a sentence for each part that could not be read
      * @throws NoNodeException if there is no such znode
      */
-    int from(String top, Consumer<String> complaints) throws IOException, InterruptedException {
+    public int from(String top, Consumer<String> complaints) throws IOException, InterruptedException {
         Stat stat = client.exists(top).orElseThrow(() -> new NoNodeException(top, "There is no znode " + top));
         int exitCode = 0;
         visitor.found(top);
