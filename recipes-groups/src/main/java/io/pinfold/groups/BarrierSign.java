@@ -20,8 +20,10 @@ import java.util.concurrent.CompletableFuture;
  * outages. Immutable.
  */
 record BarrierSign(ClientRuntime runtime, AsyncClient async, String barrier) {
+    static final String NAME = "ready";
+
     String path() {
-        return ZnodePath.child(barrier, "ready");
+        return ZnodePath.child(barrier, NAME);
     }
 
     /**
