@@ -409,7 +409,7 @@ public final class ServerConfig {
     }
 
     int logFileBytes() {
-        return values.has(LOG_FILE_BYTES) ? values.get(LOG_FILE_BYTES) : dataDir() == null ? 1 << 20 : 64 << 20;
+        return values.has(LOG_FILE_BYTES) ? values.get(LOG_FILE_BYTES) : dataDir() == null ? 1 << 20 : 8 << 20;
     }
 
     /**

@@ -12,7 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads the log and snapshots for peers, and for this member when it catches up. Remembers how far each has come, so that the log
- * after that is kept. Confined to the disk thread, but for {@link #sendFrom} and {@link #oldestNeeded}.
+ * after that is kept. Confined to the disk thread, but for {@link #sendFrom}, {@link #onSnapshotWritten} and {@link
+ * #oldestNeeded}.
  */
 final class PeerReads {
     private static final Logger LOG = LoggerFactory.getLogger(PeerReads.class);
@@ -45,11 +46,15 @@ final class PeerReads {
         firstSentZxid = zxid;
     }
 
-    /** The snapshot thread has written a snapshot. {@return the zxid after which a peer needs the log; the highest number if none does} */
-    long oldestNeeded() {
+    /** Forgets the peers that have been silent for too many snapshots. Called by the snapshot thread. */
+    void onSnapshotWritten() {
         int written = snapshotsWritten + 1;
         snapshotsWritten = written;
         positions.values().removeIf(position -> written - position.snapshotsWritten > SNAPSHOTS_REMEMBERED);
+    }
+
+    /** {@return the zxid after which a peer needs the log; the highest number if none does} */
+    long oldestNeeded() {
         return positions.values().stream().mapToLong(Position::zxid).min().orElse(Long.MAX_VALUE);
     }
 

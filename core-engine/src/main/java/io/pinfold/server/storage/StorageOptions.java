@@ -42,9 +42,9 @@ public record StorageOptions(
         }
     }
 
-    /** {@return log files of 64 MiB, everything forced, three snapshots kept, member 1} */
+    /** {@return log files of 8 MiB, everything forced, three snapshots kept, member 1} */
     public static StorageOptions defaults() {
-        return new StorageOptions(64 << 20, 1 << 20, true, 3, 1, false, new SecureRandom()::nextBytes);
+        return new StorageOptions(8 << 20, 1 << 20, true, 3, 1, false, new SecureRandom()::nextBytes);
     }
 
     /** {@return the same with another size of log file, in bytes} */

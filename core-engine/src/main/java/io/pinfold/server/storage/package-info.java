@@ -26,9 +26,12 @@
  *
  * <h2>Log</h2>
  *
- * <p>A log file has its full size from the start: 64 MiB, more for a larger transaction, or less if the disk has little
+ * <p>A log file has its full size from the start: 8 MiB, more for a larger transaction, or less if the disk has little
  * space. The first one of a directory has 1 MiB, so that a new server starts fast. The blocks are allocated as it
  * grows, 1 MiB ahead, so that an fsync rarely has to allocate.
+ *
+ * <p>The files are small because deleting one can stall every fsync of the file system. On ext4 with {@code discard}, that
+ * takes about 1 ms for each MiB. {@code Retention} therefore deletes them one at a time.
  *
  * <p>The header has 4096 bytes:
  *

@@ -140,6 +140,26 @@ class ReadForPeerTest {
     }
 
     @Test
+    void fileThatIsDueForDeletionStaysForAPeerThatHasBegunToReadIt() throws IOException {
+        try (Storage storage = Storage.open(disk, OPTIONS)) {
+            DiskQueue queue = new DiskQueue(storage, answers);
+            run(queue, new DiskCommand.Append(range(1, 1000)));
+            for (long zxid = 800; zxid <= 1000; zxid += 100) {
+                snapshot(storage, zxid);
+            }
+            storage.retainGradually();
+            assertEquals(OPTIONS.segmentBytes(), storage.deleteOldLogFile());
+            answers.told.clear();
+
+            run(queue, new DiskCommand.ReadLog(2, 300, 100));
+            storage.retain();
+            run(queue, new DiskCommand.ReadLog(2, 300, 100));
+
+            assertEquals(List.of("log after 300", "log after 300"), answers.told);
+        }
+    }
+
+    @Test
     void snapshotThatIsBeingSentKeepsTheLogAfterIt() throws IOException {
         try (Storage storage = Storage.open(disk, OPTIONS)) {
             DiskQueue queue = new DiskQueue(storage, answers);

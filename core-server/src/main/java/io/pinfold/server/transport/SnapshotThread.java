@@ -5,6 +5,7 @@ import io.pinfold.server.storage.Storage;
 import java.io.IOException;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,9 +13,14 @@ import org.slf4j.LoggerFactory;
 /**
  * The mostly idle thread that writes snapshots. A snapshot that cannot be written costs nothing but itself: the log has
  * everything. Thread-safe: steps come in through a queue, and answers go to the listener.
+ *
+ * <p>Between its steps, the thread deletes old log files one at a time. It pauses after each, so that the log's fsyncs catch up.
+ * No step waits for that pause.
  */
 public final class SnapshotThread implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotThread.class);
+    /** The pause for each byte of a deleted log file. It is several times the stall that the deletion can cause. */
+    private static final long PAUSE_NANOS_PER_BYTE = 5;
 
     /**
      * Who is told how the snapshot fares, called on the snapshot thread: once for each block and once for each commit,
@@ -34,6 +40,7 @@ public final class SnapshotThread implements AutoCloseable {
 
     private final Storage storage;
     private final String name;
+    private final long pauseNanosPerByte;
     private final BlockingQueue<Step> queue = new LinkedBlockingQueue<>();
     private volatile Thread thread = Thread.currentThread();
     /** Confined to the snapshot thread; {@code null} also after the current snapshot failed. */
@@ -41,8 +48,15 @@ public final class SnapshotThread implements AutoCloseable {
 
     /** Only the snapshot thread uses this. */
     private boolean isRunning = true;
+    /** When the next old log file may be deleted; null if there is none. Confined to the snapshot thread. */
+    private @Nullable Long deletionDueNanos;
 
     public SnapshotThread(String member, Storage storage) {
+        this(member, storage, PAUSE_NANOS_PER_BYTE);
+    }
+
+    SnapshotThread(String member, Storage storage, long pauseNanosPerByte) {
+        this.pauseNanosPerByte = pauseNanosPerByte;
         this.name = "pinfold-" + member + "-snapshot";
         this.storage = storage;
     }
@@ -80,7 +94,8 @@ public final class SnapshotThread implements AutoCloseable {
                     isStored = true;
                     LOG.info("snapshot-done zxid=0x{}", Long.toHexString(writer.zxid()));
                     writer = null;
-                    storage.retain();
+                    storage.retainGradually();
+                    deletionDueNanos = System.nanoTime();
                 }
             } finally {
                 listener.onSnapshotEnded(isStored);
@@ -107,7 +122,7 @@ public final class SnapshotThread implements AutoCloseable {
     private void run(Listener listener) {
         while (isRunning) {
             try {
-                queue.take().run(listener);
+                nextStep().run(listener);
             } catch (InterruptedException e) {
                 LOG.debug("snapshot-interrupted reason=nobody has a right to; this thread ends when it is told to", e);
             } catch (IOException e) {
@@ -119,6 +134,23 @@ public final class SnapshotThread implements AutoCloseable {
             }
         }
         abort();
+    }
+
+    private Step nextStep() throws InterruptedException {
+        if (deletionDueNanos == null) {
+            return queue.take();
+        }
+        long pause = deletionDueNanos - System.nanoTime();
+        Step queued = pause > 0 ? queue.poll(pause, TimeUnit.NANOSECONDS) : null;
+        return queued != null ? queued : _ -> deleteOldLogFile();
+    }
+
+    private void deleteOldLogFile() throws IOException {
+        deletionDueNanos = null; // after a failure, the next snapshot tries again
+        int bytes = storage.deleteOldLogFile();
+        if (bytes > 0) {
+            deletionDueNanos = System.nanoTime() + bytes * pauseNanosPerByte;
+        }
     }
 
     private void abort() {

@@ -1,5 +1,6 @@
 package io.pinfold.server.transport;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
@@ -18,11 +19,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SnapshotThreadTest {
+    private static final int FILES_PER_SNAPSHOT = 5;
+
     @TempDir
     private Path dir;
 
@@ -37,7 +41,11 @@ class SnapshotThreadTest {
         storage = Storage.open(disk, StorageOptions.defaults().segmentBytes(64 << 10));
         storage.append(List.of(new LogEntry(1, new byte[10]), new LogEntry(2, new byte[10])));
         storage.force();
-        thread = new SnapshotThread("1", storage);
+        start(new SnapshotThread("1", storage));
+    }
+
+    private void start(SnapshotThread created) {
+        thread = created;
         thread.start(new SnapshotThread.Listener() {
             @Override
             public void onBlockWritten() {
@@ -90,6 +98,44 @@ class SnapshotThreadTest {
 
         takeOne("stored");
         assertTaken();
+    }
+
+    @Test
+    void oldLogFilesAreDeletedWithoutAnotherSnapshot() throws Exception {
+        for (int i = 0; i < 3; i++) {
+            fillLogFilesAndTakeSnapshot();
+        }
+
+        await().until(() -> logFiles() <= 2 * FILES_PER_SNAPSHOT + 1);
+    }
+
+    @Test
+    @Timeout(120)
+    void neitherSnapshotsNorTheShutdownWaitForThePauseAfterADeletion() throws Exception {
+        thread.close();
+        start(new SnapshotThread("1", storage, TimeUnit.SECONDS.toNanos(1)));
+
+        for (int i = 0; i < 6; i++) {
+            fillLogFilesAndTakeSnapshot();
+        }
+        thread.close();
+
+        assertEquals(
+                3 * FILES_PER_SNAPSHOT - 1, logFiles(), "The files of one snapshot are due, and one of them is gone");
+    }
+
+    private void fillLogFilesAndTakeSnapshot() throws Exception {
+        for (int i = 0; i < FILES_PER_SNAPSHOT; i++) {
+            storage.append(List.of(new LogEntry(storage.lastZxid() + 1, new byte[40 << 10])));
+        }
+        storage.force();
+        thread.begin(storage.lastZxid());
+        thread.commit();
+        assertEquals(List.of("stored"), answers(1));
+    }
+
+    private long logFiles() throws IOException {
+        return disk.list().stream().filter(name -> name.startsWith("log-")).count();
     }
 
     /** More than a block, so that the disk is written to before the end. */
