@@ -87,7 +87,7 @@ class RateLogTest {
         long time = NOW;
         long maxGap = 1;
         for (int i = 0; i < 10_000; i++) {
-            maxGap = random.nextInt(1 + limit / 4) == 0 ? 1 + (8 * period / limit >> random.nextInt(12)) : maxGap;
+            maxGap = random.nextInt(1 + limit / 4) == 0 ? 1 + ((8 * period / limit) >> random.nextInt(12)) : maxGap;
             time += random.nextLong(maxGap + 1);
             int permits = 1 + random.nextInt(1 + limit / 100);
 
