@@ -30,7 +30,7 @@ final class BatchTake<T> {
 
     /** {@return the first item within the timeout, and the others that are available then} */
     List<Delivery<T>> within(Duration timeout) throws InterruptedException {
-        dispatcher.begin(Kind.BOUNDED_CALLER).await(timeout).ifPresent(taken::add);
+        dispatcher.begin(Kind.BOUNDED_CALLER).await(timeout).ifPresent(taken::addAll);
         int wanted = taken.size();
         while (taken.size() == wanted && wanted > 0 && wanted < most && dispatcher.isConnected()) {
             int width = Math.min(Math.min(WIDTH, most - wanted), markers.room());
@@ -44,12 +44,12 @@ final class BatchTake<T> {
     }
 
     private void takeAvailable(int width) throws InterruptedException {
-        List<PendingAcquire<ClaimDelivery<T>>> turns = Stream.generate(() -> dispatcher.begin(Kind.REST_OF_BATCH))
+        List<PendingAcquire<List<ClaimDelivery<T>>>> turns = Stream.generate(() -> dispatcher.begin(Kind.REST_OF_BATCH))
                 .limit(width)
                 .toList();
         try {
-            for (PendingAcquire<ClaimDelivery<T>> turn : turns) {
-                ifAvailable(turn).ifPresent(taken::add);
+            for (PendingAcquire<List<ClaimDelivery<T>>> turn : turns) {
+                ifAvailable(turn).ifPresent(taken::addAll);
             }
         } catch (InterruptedException e) {
             turns.forEach(PendingAcquire::abandon);
@@ -58,7 +58,7 @@ final class BatchTake<T> {
         }
     }
 
-    private Optional<ClaimDelivery<T>> ifAvailable(PendingAcquire<ClaimDelivery<T>> turn) throws InterruptedException {
+    private Optional<List<ClaimDelivery<T>>> ifAvailable(PendingAcquire<List<ClaimDelivery<T>>> turn) throws InterruptedException {
         try {
             return turn.await(Duration.ZERO);
         } catch (PinfoldException e) {

@@ -32,7 +32,7 @@ final class DeliveryStream<T> implements Flow.Subscription {
     private final Executor serial;
     private final Flow.Subscriber<? super Delivery<T>> subscriber;
     // Confined to the serial executor.
-    private final Set<CompletableFuture<ClaimDelivery<T>>> takes = new LinkedHashSet<>();
+    private final Set<CompletableFuture<List<ClaimDelivery<T>>>> takes = new LinkedHashSet<>();
     private long wanted;
     private boolean over;
 
@@ -96,14 +96,14 @@ final class DeliveryStream<T> implements Flow.Subscription {
 
     private void pull() {
         while (!over && takes.size() < Math.min(wanted, WIDEST)) {
-            CompletableFuture<ClaimDelivery<T>> take = queue.claimInBackground();
+            CompletableFuture<List<ClaimDelivery<T>>> take = queue.claimInBackground();
             takes.add(take);
-            take.whenComplete((delivery, failure) -> serial.execute(() -> onClaimed(take, delivery, failure)));
+            take.whenComplete((one, failure) -> serial.execute(() -> onClaimed(take, one == null ? null : one.getFirst(), failure)));
         }
     }
 
     private void onClaimed(
-            CompletableFuture<ClaimDelivery<T>> take,
+            CompletableFuture<List<ClaimDelivery<T>>> take,
             @Nullable ClaimDelivery<T> delivery,
             @Nullable Throwable failure) {
         takes.remove(take);

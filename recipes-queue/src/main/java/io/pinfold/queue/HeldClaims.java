@@ -19,6 +19,8 @@ final class HeldClaims {
 
     private final Set<Claim> storing = new HashSet<>();
 
+    private Set<Claim> heldAtLastCall = Set.of();
+
     void add(Claim claim) {
         all.add(claim);
         for (String path : claim.requiredZnodes()) {
@@ -66,7 +68,15 @@ final class HeldClaims {
         List.copyOf(byZnode.getOrDefault(path, List.of())).forEach(Claim::damaged);
     }
 
-    void forEach(Consumer<Claim> action) {
-        List.copyOf(all).forEach(action);
+    List<Claim> all() {
+        return List.copyOf(all);
+    }
+
+    /** {@return the claims on which handlers have been working since the previous call} */
+    List<Claim> longHeld() {
+        Set<Claim> previous = heldAtLastCall;
+        List<Claim> held = all.stream().filter(Claim::isHeld).toList();
+        heldAtLastCall = new HashSet<>(held);
+        return held.stream().filter(previous::contains).toList();
     }
 }

@@ -1,5 +1,6 @@
 package io.pinfold.queue;
 
+import io.pinfold.queue.format.Item;
 import io.pinfold.Stat;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.internal.core.Namespace;
@@ -30,10 +31,13 @@ final class OwnMarkers {
      * The markers of all namespaces.
      *
      * @param uses the number of attempts and claims, by the absolute path of their marker
-     * @param claims the tokens of the claims, which are the czxids of their markers
+     * @param claims the markers of the claims
      * @param bytes the size of the paths of the attempts and claims
      */
-    private record All(Map<String, Integer> uses, Set<Long> claims, AtomicLong bytes) {}
+    private record All(Map<String, Integer> uses, Set<Marker> claims, AtomicLong bytes) {}
+
+    /** The claims of a batch share their token, which is the czxid of their markers. */
+    private record Marker(String name, long token) {}
 
     private final Namespace namespace;
     private final All all;
@@ -71,17 +75,17 @@ final class OwnMarkers {
         all.bytes.addAndGet(-claimBytes);
     }
 
-    void claimed(long token) {
-        all.claims.add(token);
+    void claimed(Item item, long token) {
+        all.claims.add(new Marker(item.marker(), token));
     }
 
-    void claimEnded(long token) {
-        all.claims.remove(token);
+    void claimEnded(Item item, long token) {
+        all.claims.remove(new Marker(item.marker(), token));
     }
 
     /** {@return whether a marker belongs to a claim of this client that has not ended} */
-    boolean isClaimed(Stat marker) {
-        return all.claims.contains(marker.czxid());
+    boolean isClaimed(Item item, Stat marker) {
+        return all.claims.contains(new Marker(item.marker(), marker.czxid()));
     }
 
     /** {@return whether no other claim or attempt of this client may have created a marker that an attempt found} */

@@ -42,7 +42,7 @@ final class Waiters<T> {
         }
     }
 
-    record Waiter<T>(PendingAcquire<ClaimDelivery<T>> turn, Kind kind, Admission admission) {}
+    record Waiter<T>(PendingAcquire<List<ClaimDelivery<T>>> turn, Kind kind, Admission admission) {}
 
     /** In the order of arrival. */
     private final Set<Waiter<T>> all = new LinkedHashSet<>();
