@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The znodes that release 1.1.0 writes and reads. The queue and the tools share one parser, so only these fixed bytes show a
+ * The znodes that release 1.1.0 writes and reads, and the traces of 4.0.0. The queue and the tools share one parser, so only these fixed bytes show a
  * change of the format. The test uses nothing but the API.
  */
 class StoredBytesTest {
@@ -30,6 +30,12 @@ class StoredBytesTest {
     // The fields are the format, the key, the dedup key, the deaths, the reason and the payload.
     private static final String ITEM = "51 0000000473686f70 000000046f6e6365 00000000 ffffffff 6869";
     private static final String DEAD_LETTER = "51 0000000473686f70 ffffffff 00000001 000000054bc3b66c6e 6869";
+
+    private static final String TRACE = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
+    private static final String TRACE_SUFFIX = "3a205b74726163652030302d3061663736353139313663643433646438343438656232313163383033313963"
+            + "2d623761643662373136393230333333312d30315d";
+    private static final String TRACED_ITEM = "51 0000000473686f70 000000046f6e6365 00000000 00000041" + TRACE_SUFFIX + " 6869";
+    private static final String TRACED_DEAD_LETTER = "51 0000000473686f70 ffffffff 00000001 000000464bc3b66c6e" + TRACE_SUFFIX + " 6869";
 
     @SimulatedTest(members = 1)
     void itemItsClaimAndItsDeadLetterAreWrittenAsReleased(PinfoldClient client) throws Exception {
@@ -75,11 +81,41 @@ class StoredBytesTest {
     }
 
     @SimulatedTest(members = 1)
-    void releasedZnodesAreRead(PinfoldClient client) throws Exception {
+    void traceIsWrittenAtTheEndOfTheReason(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         WorkQueue<String> queue = WorkQueue.at(client, "/queue", Codec.TEXT);
-        queue.put("creates the directories");
-        queue.take().reject("");
-        queue.deadLetters().take().ack();
+        String id = queue.put("hi", OPTIONS.withTraceParent(TRACE)).id();
+        assertData(TRACED_ITEM, client, BUCKET + "/007.0.=shop." + id + ".0000000000");
+
+        Delivery<String> first = queue.take();
+        first.postpone(Duration.ofSeconds(2));
+        ensemble.advance(Duration.ofSeconds(1));
+        assertData(
+                storedRetry("delivery 0 failed (put at " + first.putAt().toEpochMilli() + "): [trace " + TRACE + "]"),
+                client,
+                BUCKET + "/" + client.children(BUCKET).getFirst());
+
+        queue.take().reject("K\u00f6ln");
+        assertData(TRACED_DEAD_LETTER, client, DEAD_BUCKET + "/007.0._." + id + ".0000000000");
+    }
+
+    @SimulatedTest(members = 1)
+    void tracedZnodesAreRead(PinfoldClient client) throws Exception {
+        WorkQueue<String> queue = withDirectories(client);
+        create(client, BUCKET + "/007.0.=shop." + ID + ".0000000001", TRACED_ITEM);
+        create(client, DEAD_BUCKET + "/009.0._." + ID + ".0000000001", TRACED_DEAD_LETTER);
+
+        Delivery<String> item = queue.take();
+        Delivery<String> letter = queue.deadLetters().take();
+
+        assertEquals(List.of("hi", ID, "shop", 7, 1, Optional.empty()), properties(item));
+        assertEquals(List.of("hi", ID, "shop", 9, 1, Optional.of("K\u00f6ln")), properties(letter));
+        assertEquals(Optional.of(TRACE), item.traceParent());
+        assertEquals(Optional.of(TRACE), letter.traceParent());
+    }
+
+    @SimulatedTest(members = 1)
+    void releasedZnodesAreRead(PinfoldClient client) throws Exception {
+        WorkQueue<String> queue = withDirectories(client);
         create(client, BUCKET + "/007.0.=shop." + ID + ".0000000001", ITEM);
         create(
                 client,
@@ -96,6 +132,14 @@ class StoredBytesTest {
         assertEquals(
                 List.of("hi", ID, "shop", 9, 1, Optional.of("K\u00f6ln")),
                 properties(queue.deadLetters().take()));
+    }
+
+    private static WorkQueue<String> withDirectories(PinfoldClient client) throws InterruptedException {
+        WorkQueue<String> queue = WorkQueue.at(client, "/queue", Codec.TEXT);
+        queue.put("creates the directories");
+        queue.take().reject("");
+        queue.deadLetters().take().ack();
+        return queue;
     }
 
     private static List<?> properties(Delivery<String> item) {

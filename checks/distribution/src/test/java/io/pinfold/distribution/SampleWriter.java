@@ -48,6 +48,7 @@ import java.util.Map;
 final class SampleWriter {
     static final Instant JOB_TIME = Instant.parse("2020-01-01T12:30:00Z");
     static final List<String> SHARDS = List.of("a", "b", "c");
+    static final String TRACE_PARENT = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
     /** The empty name, an escaped one, and one that is stored as a hash. */
     static final List<String> TENANTS = List.of("", "größer/eu", "x".repeat(200));
     /** The session must outlive any test that opens the sample. */
@@ -212,6 +213,14 @@ final class SampleWriter {
         Delivery<String> failed = retries.take();
         failed.nack(Duration.ofDays(1));
         while (retries.inspect().delayed() == 0) {
+            client.sync("/");
+        }
+
+        WorkQueue<String> traced = WorkQueue.at(client, "/traced", Codec.TEXT);
+        traced.putAll(List.of("dead", "postponed", "new"), PutOptions.DEFAULT.withTraceParent(TRACE_PARENT));
+        traced.take().reject("malformed");
+        traced.take().postpone(Duration.ofDays(1));
+        while (traced.inspect().delayed() == 0) {
             client.sync("/");
         }
     }

@@ -98,6 +98,9 @@ class StoredDataTest {
             if (isAtLeast(release, "3.0.0")) {
                 assertRateLimiter(client);
             }
+            if (isAtLeast(release, "4.0.0")) {
+                assertTracedAndPostponedItems(client);
+            }
             assertOthersTakeOver(client, sample.servers().get(0));
         }
     }
@@ -225,6 +228,18 @@ class StoredDataTest {
             assertEquals("failed", delivery.item());
             assertEquals(2, delivery.count());
             delivery.ack();
+        }
+    }
+
+    private static void assertTracedAndPostponedItems(PinfoldClient client) throws InterruptedException {
+        try (WorkQueue<String> queue = WorkQueue.at(client, "/traced", Codec.TEXT)) {
+            queue.retryNow();
+            List<Delivery<String>> items = List.of(queue.deadLetters().take(), queue.take(), queue.take());
+            assertThat(items).extracting(Delivery::item).containsExactly("dead", "postponed", "new");
+            assertThat(items).extracting(Delivery::count).containsOnly(1);
+            assertThat(items).extracting(Delivery::traceParent).containsOnly(Optional.of(SampleWriter.TRACE_PARENT));
+            assertEquals(Optional.of("malformed"), items.getFirst().reason());
+            items.forEach(Delivery::ack);
         }
     }
 

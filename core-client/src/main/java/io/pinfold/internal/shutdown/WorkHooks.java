@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets an application framework take part in the work under the leases of one client. Every method has no effect unless
@@ -12,6 +13,14 @@ import java.util.function.Supplier;
 public interface WorkHooks {
     /** The hooks of a client without a framework. */
     WorkHooks NONE = new WorkHooks() {};
+
+    /**
+     * An item that a handler gets.
+     *
+     * @param id the ID of the item
+     * @param traceParent the trace in which the item was put; null if it has none
+     */
+    record QueueItem(String id, @Nullable String traceParent) {}
 
     /**
      * {@return code that runs in any thread with the context that the calling thread has now, such as its trace}
@@ -23,15 +32,20 @@ public interface WorkHooks {
         return code;
     }
 
+    /** {@return the trace of the calling thread, as the W3C's header {@code traceparent}; null if it has none} */
+    default @Nullable String traceParent() {
+        return null;
+    }
+
     /**
-     * Runs the handler of a queue item in the calling thread.
+     * Runs the handler of a queue item, or of a batch, in the calling thread.
      *
-     * @param consumption the consumption that took the item
+     * @param consumption the consumption that took the items
      * @param queue the path of the queue
-     * @param item the ID of the item
+     * @param items at least one item
      * @param handler the application's code
      */
-    default void handleItem(Object consumption, String queue, String item, Runnable handler) {
+    default void handleItems(Object consumption, String queue, List<QueueItem> items, Runnable handler) {
         handler.run();
     }
 

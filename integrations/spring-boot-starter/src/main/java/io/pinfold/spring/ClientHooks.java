@@ -1,5 +1,7 @@
 package io.pinfold.spring;
 
+import org.jspecify.annotations.Nullable;
+import java.util.List;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.micrometer.context.ContextSnapshotFactory;
@@ -39,8 +41,8 @@ final class ClientHooks implements WorkHooks, BeanPostProcessor, SmartInitializi
     private final Cache<Object, String> consumerNames =
             Caffeine.newBuilder().weakKeys().build();
     private final AtomicBoolean warned = new AtomicBoolean();
-    /** Handlers do not look it up themselves, because their threads would have to wait for a starting context. */
-    private volatile ObservationRegistry observations = ObservationRegistry.NOOP;
+    /** Handlers do not look up its beans themselves, because their threads would have to wait for a starting context. */
+    private volatile QueueObservations queues = QueueObservations.NONE;
 
     ClientHooks(BeanFactory beans) {
         this.beans = beans;
@@ -58,7 +60,7 @@ final class ClientHooks implements WorkHooks, BeanPostProcessor, SmartInitializi
 
     @Override
     public void afterSingletonsInstantiated() {
-        observations = beans.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP);
+        queues = QueueObservations.of(beans);
     }
 
     /** Sets the tag for the items of a consumption. The path of its queue is not a tag, because it may contain a key. */
@@ -72,14 +74,14 @@ final class ClientHooks implements WorkHooks, BeanPostProcessor, SmartInitializi
     }
 
     @Override
-    public void handleItem(Object consumption, String queue, String item, Runnable handler) {
+    public @Nullable String traceParent() {
+        return queues.traceParent();
+    }
+
+    @Override
+    public void handleItems(Object consumption, String queue, List<QueueItem> items, Runnable handler) {
         String consumer = Objects.requireNonNullElse(consumerNames.getIfPresent(consumption), "none");
-        Observation.createNotStarted("pinfold.queue.item", observations)
-                .contextualName("queue item " + consumer)
-                .lowCardinalityKeyValue("consumer", consumer)
-                .highCardinalityKeyValue("queue", queue)
-                .highCardinalityKeyValue("item", item)
-                .observe(handler);
+        queues.observe(consumer, queue, items, handler);
     }
 
     @Override

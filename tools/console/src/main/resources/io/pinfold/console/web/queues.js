@@ -63,6 +63,7 @@ export default {
 function state(item) {
   if (item.consumer) return el('span', { class: 'accent' }, label(item.consumer));
   if (item.deliveries === undefined) return item.isDelayed ? 'delayed' : 'waiting';
+  if (item.deliveries === 0) return item.isDelayed ? 'postponed until ' + when(item.due) : 'waiting';
   const retry = (item.isDelayed ? 'retry at ' + when(item.due) : 'retry is due') + ', after ' + count(item.deliveries, 'delivery', 'deliveries');
   return retry;
 }
