@@ -17,7 +17,8 @@ public interface Lease extends AutoCloseable {
     /**
      * {@return a number that is larger than the tokens of all earlier holders of the same lock}
      *
-     * <p>It is the {@code czxid} of the lease's znode: positive, unique in the ensemble and always increasing. A
+     * <p>It is the {@code czxid} of the lease's znode: positive and always increasing. The deliveries of one batch of a
+     * queue share their token, so it does not identify a lease. A
      * resource that remembers the largest token and rejects smaller ones is safe from a holder that has not yet noticed
      * the loss of its lease.
      */

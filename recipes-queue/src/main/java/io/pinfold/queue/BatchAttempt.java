@@ -1,6 +1,5 @@
 package io.pinfold.queue;
 
-import io.pinfold.queue.format.QueueNames;
 import io.pinfold.CreateMode;
 import io.pinfold.ErrorCode;
 import io.pinfold.Op;
@@ -15,6 +14,7 @@ import io.pinfold.framework.Failures;
 import io.pinfold.internal.FailureKind;
 import io.pinfold.queue.format.Envelope;
 import io.pinfold.queue.format.Item;
+import io.pinfold.queue.format.QueueNames;
 import io.pinfold.queue.format.StoredItem;
 import io.pinfold.queue.source.ItemSource;
 import java.util.ArrayList;
@@ -65,7 +65,13 @@ final class BatchAttempt {
     private final String guid;
     private final List<Member> members = new ArrayList<>();
 
-    BatchAttempt(QueueContext context, ItemSource source, BatchLimit limit, RepeatedItems repeated, byte[] consumer, Outcome outcome) {
+    BatchAttempt(
+            QueueContext context,
+            ItemSource source,
+            BatchLimit limit,
+            RepeatedItems repeated,
+            byte[] consumer,
+            Outcome outcome) {
         this.context = context;
         this.source = source;
         this.limit = limit;
@@ -112,7 +118,9 @@ final class BatchAttempt {
                 notAvailable(item, found.get(i));
                 continue;
             }
-            bytes += node.stat().dataLength() + (long) OPS_PER_ITEM * paths.get(i).length() + OVERHEAD_BYTES;
+            bytes += node.stat().dataLength()
+                    + (long) OPS_PER_ITEM * paths.get(i).length()
+                    + OVERHEAD_BYTES;
             measured++;
             ClaimedItem content = nextDelivery(item, node);
             hasEnded |= content == null || members.size() == room || bytes > BatchLimit.MAX_BYTES && !members.isEmpty();
@@ -151,7 +159,12 @@ final class BatchAttempt {
 
     /** The child version of an unclaimed item has counted the creation and the deletion of each earlier claim. */
     private Member member(ClaimedItem content, String itemPath, Stat item) {
-        String claim = itemPath + '/' + QueueNames.CLAIM_PREFIX + guid + '-' + Item.padded(item.cversion() / 2, SEQUENCE_DIGITS);
+        String claim = itemPath
+                + '/'
+                + QueueNames.CLAIM_PREFIX
+                + guid
+                + '-'
+                + Item.padded(item.cversion() / 2, SEQUENCE_DIGITS);
         return new Member(content, claim, context.layout().marker(content.item()));
     }
 
@@ -194,7 +207,8 @@ final class BatchAttempt {
     private void refused(PinfoldException cause) {
         if (cause instanceof TransactionFailedException refusal
                 && (cause.code() == ErrorCode.NODE_EXISTS || cause.code() == ErrorCode.NO_NODE)) {
-            Item taken = members.remove(refusal.failedOp() / OPS_PER_ITEM).content.item();
+            Item taken =
+                    members.remove(refusal.failedOp() / OPS_PER_ITEM).content.item();
             if (cause.code() == ErrorCode.NO_NODE && refusal.failedOp() % OPS_PER_ITEM == 0) {
                 source.unfitForBatch(taken); // the directory of the markers is missing
             } else {

@@ -58,7 +58,8 @@ final class BatchTake<T> {
         }
     }
 
-    private Optional<List<ClaimDelivery<T>>> ifAvailable(PendingAcquire<List<ClaimDelivery<T>>> turn) throws InterruptedException {
+    private Optional<List<ClaimDelivery<T>>> ifAvailable(PendingAcquire<List<ClaimDelivery<T>>> turn)
+            throws InterruptedException {
         try {
             return turn.await(Duration.ZERO);
         } catch (PinfoldException e) {

@@ -1,11 +1,11 @@
 package io.pinfold.queue;
 
-import java.util.stream.Stream;
 import io.pinfold.ErrorCode;
 import io.pinfold.ReadOp;
 import io.pinfold.ReadResult;
 import io.pinfold.queue.format.ItemBatches;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Reads the znodes of claims, to find deletions whose events were missed. One request checks many claims. Stateless. */
 final class ClaimCheck {

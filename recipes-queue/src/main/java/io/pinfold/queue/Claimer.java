@@ -60,7 +60,14 @@ final class Claimer<T> {
     /** The batch whose items are being read. Further reads wait, because this one may show that a rival has the next items. */
     private @Nullable Batch reading;
 
-    Claimer(QueueContext context, QueueOptions<T> options, DeadLetterQueue<T> deadLetters, ClaimableItems claimable, ItemSource source, Waiters<T> waiters, Listener listener) {
+    Claimer(
+            QueueContext context,
+            QueueOptions<T> options,
+            DeadLetterQueue<T> deadLetters,
+            ClaimableItems claimable,
+            ItemSource source,
+            Waiters<T> waiters,
+            Listener listener) {
         this.context = context;
         this.options = options;
         this.deadLetters = deadLetters;
@@ -172,7 +179,8 @@ final class Claimer<T> {
             };
             List<Claim> claims = new ArrayList<>(members.size());
             for (BatchAttempt.Member member : members) {
-                claims.add(hold(new ClaimZnodes(session, member.claim(), member.marker(), token), member.content(), onCounted));
+                claims.add(hold(
+                        new ClaimZnodes(session, member.claim(), member.marker(), token), member.content(), onCounted));
             }
             deliver(claims);
             listener.changed();

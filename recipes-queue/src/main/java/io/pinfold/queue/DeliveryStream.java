@@ -98,7 +98,8 @@ final class DeliveryStream<T> implements Flow.Subscription {
         while (!over && takes.size() < Math.min(wanted, WIDEST)) {
             CompletableFuture<List<ClaimDelivery<T>>> take = queue.claimInBackground();
             takes.add(take);
-            take.whenComplete((one, failure) -> serial.execute(() -> onClaimed(take, one == null ? null : one.getFirst(), failure)));
+            take.whenComplete((one, failure) ->
+                    serial.execute(() -> onClaimed(take, one == null ? null : one.getFirst(), failure)));
         }
     }
 

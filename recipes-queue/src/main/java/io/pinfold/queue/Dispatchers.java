@@ -18,7 +18,8 @@ final class Dispatchers<T> {
     private final RecipeLifetime lifetime;
     private final Map<Integer, ClaimDispatcher<T>> byBatchSize = new ConcurrentSkipListMap<>();
 
-    Dispatchers(QueueContext context, QueueOptions<T> options, DeadLetterQueue<T> deadLetters, RecipeLifetime lifetime) {
+    Dispatchers(
+            QueueContext context, QueueOptions<T> options, DeadLetterQueue<T> deadLetters, RecipeLifetime lifetime) {
         this.context = context;
         this.options = options;
         this.deadLetters = deadLetters;
@@ -37,11 +38,13 @@ final class Dispatchers<T> {
         }
         if (options.layout().isFlat()) {
             throw new UnsupportedOperationException(
-                    refusal + ": Curator's formats do not count deliveries, so one bad item would fail its batch for ever. Use consume");
+                    refusal
+                            + ": Curator's formats do not count deliveries, so one bad item would fail its batch for ever. Use consume");
         }
         if (!options.allowsDelivery(2)) {
             throw new IllegalStateException(
-                    refusal + " with maxDeliveries(1): one bad item would make dead letters of its whole batch. Allow at least 2 deliveries");
+                    refusal
+                            + " with maxDeliveries(1): one bad item would make dead letters of its whole batch. Allow at least 2 deliveries");
         }
         return of(maxSize);
     }

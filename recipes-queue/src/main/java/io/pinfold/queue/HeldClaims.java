@@ -7,7 +7,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /** The claims of this consumer that have not ended. Confined to the queue's executor. */
 final class HeldClaims {

@@ -1,9 +1,9 @@
 package io.pinfold.queue;
 
-import io.pinfold.queue.format.Item;
 import io.pinfold.Stat;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.internal.core.Namespace;
+import io.pinfold.queue.format.Item;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;

@@ -119,8 +119,8 @@ class QueueAdviceTest {
         WorkQueue<String> orders = builder(client).build();
         orders.putAll(Collections.nCopies(40, "42"));
         List<Runnable> queued = new ArrayList<>();
-        Executor poolOfFour = queued::add;
-        orders.consume(32, poolOfFour, order -> track(order.item()));
+        Executor busyPool = queued::add;
+        orders.consume(32, busyPool, order -> track(order.item()));
         ensemble.advance(MINUTE);
         assertEquals(32, queued.size());
 

@@ -32,10 +32,13 @@ class StoredBytesTest {
     private static final String DEAD_LETTER = "51 0000000473686f70 ffffffff 00000001 000000054bc3b66c6e 6869";
 
     private static final String TRACE = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
-    private static final String TRACE_SUFFIX = "3a205b74726163652030302d3061663736353139313663643433646438343438656232313163383033313963"
-            + "2d623761643662373136393230333333312d30315d";
-    private static final String TRACED_ITEM = "51 0000000473686f70 000000046f6e6365 00000000 00000041" + TRACE_SUFFIX + " 6869";
-    private static final String TRACED_DEAD_LETTER = "51 0000000473686f70 ffffffff 00000001 000000464bc3b66c6e" + TRACE_SUFFIX + " 6869";
+    private static final String TRACE_SUFFIX =
+            "3a205b74726163652030302d3061663736353139313663643433646438343438656232313163383033313963"
+                    + "2d623761643662373136393230333333312d30315d";
+    private static final String TRACED_ITEM =
+            "51 0000000473686f70 000000046f6e6365 00000000 00000041" + TRACE_SUFFIX + " 6869";
+    private static final String TRACED_DEAD_LETTER =
+            "51 0000000473686f70 ffffffff 00000001 000000464bc3b66c6e" + TRACE_SUFFIX + " 6869";
 
     @SimulatedTest(members = 1)
     void itemItsClaimAndItsDeadLetterAreWrittenAsReleased(PinfoldClient client) throws Exception {

@@ -73,6 +73,10 @@ public final class Sample {
                     "reminders with priorities, delays and a key against duplicates",
                     (environment, say) -> DelayQueueSample.run(environment.servers(), environment::endSession, say)),
             new Sample(
+                    "batches",
+                    "events that are indexed a hundred at a time; one is bad, and only it becomes a dead letter",
+                    (environment, say) -> BatchSample.run(environment.servers(), say)),
+            new Sample(
                     "election",
                     "two candidates and an observer; the leader loses its session",
                     (environment, say) -> ElectionSample.run(environment.servers(), environment::endSession, say)),

@@ -77,6 +77,7 @@ class TidyTest {
             "SimulatedRun.java",
             "TwoClients.java",
             "Handler.java",
+            "BatchHandler.java",
             "LeaderBody.java",
             "Partitioner.java",
             "Life.java",

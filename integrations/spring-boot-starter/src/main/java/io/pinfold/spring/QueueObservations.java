@@ -16,7 +16,8 @@ import org.springframework.util.ClassUtils;
  *
  * @param traces null without a tracer
  */
-record QueueObservations(ObservationRegistry registry, @Nullable Traces traces) {
+record QueueObservations(
+        ObservationRegistry registry, @Nullable Traces traces) {
     static final QueueObservations NONE = new QueueObservations(ObservationRegistry.NOOP, null);
 
     private static final boolean HAS_TRACING =
@@ -45,13 +46,17 @@ record QueueObservations(ObservationRegistry registry, @Nullable Traces traces) 
         Runnable rest = () -> {
             items.stream()
                     .filter(item -> !isTraced(item))
-                    .forEach(item -> observations.add(observation(consumer, queue, item).start()));
+                    .forEach(item ->
+                            observations.add(observation(consumer, queue, item).start()));
             handler.run();
         };
         try {
             items.stream()
                     .filter(this::isTraced)
-                    .forEach(item -> inTraceOf(item, () -> observations.add(observation(consumer, queue, item).start())));
+                    .forEach(item -> inTraceOf(
+                            item,
+                            () -> observations.add(
+                                    observation(consumer, queue, item).start())));
             if (traces == null) {
                 rest.run();
             } else {

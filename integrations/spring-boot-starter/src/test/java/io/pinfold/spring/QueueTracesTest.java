@@ -21,17 +21,23 @@ import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
 import io.pinfold.queue.PutOptions;
 import io.pinfold.queue.WorkQueue;
+import io.pinfold.testing.junit.PinfoldTest;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /** An item carries the trace of its put to its handler. */
+@PinfoldTest
+@Timeout(180)
+@Tag("slow")
 class QueueTracesTest {
     private static final String ITEM = "queue item none";
 
@@ -78,7 +84,8 @@ class QueueTracesTest {
             WorkQueue<String> orders = orders(context);
             assertThat(orders.currentTraceParent()).isEmpty();
             inSpan(context, "request", () -> orders.put("direct"));
-            String row = inSpan(context, "outbox", () -> orders.currentTraceParent().orElseThrow());
+            String row =
+                    inSpan(context, "outbox", () -> orders.currentTraceParent().orElseThrow());
             inSpan(context, "relay", () -> orders.put("relayed", PutOptions.DEFAULT.withTraceParent(row)));
             inSpan(context, "relay", () -> orders.put("untraced", PutOptions.DEFAULT.withTraceParent(null)));
             inSpan(context, "debounce", () -> orders.replace("replaced", PutOptions.DEFAULT.withKey("42")));
@@ -90,7 +97,10 @@ class QueueTracesTest {
             assertThat(spans(context, ITEM))
                     .extracting(SpanData::getParentSpanId)
                     .containsExactly(
-                            idOf(context, "request"), idOf(context, "outbox"), "0".repeat(16), idOf(context, "debounce"));
+                            idOf(context, "request"),
+                            idOf(context, "outbox"),
+                            "0".repeat(16),
+                            idOf(context, "debounce"));
         });
     }
 
@@ -109,7 +119,9 @@ class QueueTracesTest {
             })) {
                 MeterRegistry meters = context.getBean(MeterRegistry.class);
                 await().until(() -> spans(context, ITEM).size() == 3
-                        && meters.timer("pinfold.queue.item", "consumer", "none", "error", "IllegalStateException").count() == 3);
+                        && meters.timer("pinfold.queue.item", "consumer", "none", "error", "IllegalStateException")
+                                        .count()
+                                == 3);
             }
 
             SpanData batch = spans(context, "queue batch none").getFirst();

@@ -23,7 +23,13 @@ final class BatchRuns implements Runs {
     private boolean isListing;
     private int ownClaims;
 
-    BatchRuns(SourceEnvironment environment, ClaimableItems claimable, QueueReader reader, PollingPolicy policy, BacklogPoller.Listener listener, int batchSize) {
+    BatchRuns(
+            SourceEnvironment environment,
+            ClaimableItems claimable,
+            QueueReader reader,
+            PollingPolicy policy,
+            BacklogPoller.Listener listener,
+            int batchSize) {
         this.claimable = claimable;
         this.reader = reader;
         this.policy = policy;

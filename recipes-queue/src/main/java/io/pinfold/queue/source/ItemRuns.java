@@ -20,7 +20,12 @@ final class ItemRuns implements Runs {
     private boolean isListing;
     private int ownClaims;
 
-    ItemRuns(SourceEnvironment environment, ClaimableItems claimable, QueueReader reader, PollingPolicy policy, BacklogPoller.Listener listener) {
+    ItemRuns(
+            SourceEnvironment environment,
+            ClaimableItems claimable,
+            QueueReader reader,
+            PollingPolicy policy,
+            BacklogPoller.Listener listener) {
         this.claimable = claimable;
         this.reader = reader;
         this.policy = policy;

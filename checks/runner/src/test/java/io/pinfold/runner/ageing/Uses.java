@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** What applications do for months with the client and each recipe, without accumulating data. All run in simulated time. */
 final class Uses {
@@ -282,6 +283,19 @@ final class Uses {
                 queue.take().reject("invalid");
                 queue.retryDeadLetters();
                 queue.take().ack();
+            };
+        });
+        uses.put("batches with a postponed item", (client, other) -> {
+            var producer = queue(client);
+            var postponesNext = new AtomicBoolean();
+            queue(other).consumeBatches(2, 10, batch -> {
+                if (postponesNext.getAndSet(false)) {
+                    batch.getFirst().postpone(SHORT);
+                }
+            });
+            return i -> {
+                postponesNext.set(true);
+                producer.putAll(List.of("first", "second", "third"));
             };
         });
         uses.put("empty queue", (client, other) -> {

@@ -48,6 +48,7 @@ class TimeoutsTest {
             "CreateOptions.withTtl",
             "Delivery.extend",
             "Delivery.nack",
+            "Delivery.postpone",
             "DistributedRateLimiter.at",
             "Freshness.isWithin",
             "Freshness.stale",
