@@ -58,6 +58,10 @@ public enum Mistake {
     CANCEL_BELIEVED(RecipeFamily.QUEUE),
     /** Stored retry delays are ended although no operator has asked for that. */
     DELAY_CUT_SHORT(RecipeFamily.QUEUE),
+    /** An item is reported as postponed, but is given back as a failure. */
+    FAILED_INSTEAD_OF_POSTPONED(RecipeFamily.QUEUE),
+    /** Related items of a backlog are put without their key. */
+    BATCH_KEY_FORGOTTEN(RecipeFamily.BATCHES),
     /** The locks for items differ from those of programs with Curator. */
     LOCKED_ELSEWHERE(RecipeFamily.QUEUE),
     /** An item is cancelled and put again, instead of being replaced. */

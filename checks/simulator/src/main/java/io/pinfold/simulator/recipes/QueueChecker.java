@@ -261,6 +261,14 @@ final class QueueChecker {
 
     // ---- ended -----------------------------------------------------------------------------------------------------
 
+    /** A consumer postpones an item, so the next delivery may have the same number. */
+    void postponing(String item, int count) {
+        ItemHistory history = history(item);
+        if (history.count == count) {
+            history.count--;
+        }
+    }
+
     /** A consumer rejects an item. */
     void rejecting(String item) {
         history(item).rejected = true;

@@ -69,7 +69,7 @@ final class QueueConsumer implements Program.Script {
         sharedQueue.gained(run, delivery, false);
         StoredDelays delays = sharedQueue.delays();
         if (delays != null) {
-            delays.delivered(delivery);
+            delays.delivered(run, delivery);
         }
         if (sharedQueue.isStrict() || RandomCrash.survived(run)) {
             run.within("rest", 20, () -> finishDelivery(run, queue, delivery));
@@ -80,7 +80,11 @@ final class QueueConsumer implements Program.Script {
         context.holders().poll();
         StoredDelays delays = sharedQueue.delays();
         if (delays != null && !run.isCalm() && run.oneIn("stores", 4)) {
-            delays.nack(run, delivery);
+            boolean postpones = run.oneIn("postpones", 2);
+            if (postpones) {
+                checker.postponing(delivery.item(), delivery.count());
+            }
+            delays.giveBack(run, delivery, postpones);
             run.within("rest", 20, () -> consume(run, queue));
             RandomCrash.survived(run);
             return;

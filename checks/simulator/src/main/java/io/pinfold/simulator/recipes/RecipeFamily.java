@@ -24,6 +24,8 @@ public enum RecipeFamily {
     ELECTION(ElectionWorkload::new),
     /** The work queue. */
     QUEUE(QueueWorkload::new),
+    /** The work queue with a backlog, and consumers of batches. */
+    BATCHES(BatchWorkload::new),
     /** The replacement of queue items by their key. */
     REPLACE(ReplaceWorkload::new),
     /** The counter and the id generator. */

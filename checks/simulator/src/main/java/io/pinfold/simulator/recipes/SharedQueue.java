@@ -47,7 +47,9 @@ final class SharedQueue {
         this.maxDeliveries = maxDeliveries();
         this.checker =
                 new QueueChecker(simContext::violated, strict, maxDeliveries, this::isQueued, this::isDeadLetter);
-        boolean hasOtherMistake = context.mistake() != null && !context.has(Mistake.DELAY_CUT_SHORT);
+        boolean hasOtherMistake = context.mistake() != null
+                && !context.has(Mistake.DELAY_CUT_SHORT)
+                && !context.has(Mistake.FAILED_INSTEAD_OF_POSTPONED);
         this.delays = strict || kind != null || hasOtherMistake ? null : new StoredDelays(context);
     }
 

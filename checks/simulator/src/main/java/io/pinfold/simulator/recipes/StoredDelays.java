@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class StoredDelays {
     static final String NOT_EARLY = "QueueKeepsDelays";
+    static final String NOT_COUNTED = "QueuePostponesUncounted";
 
     private static final Duration DELAY = Duration.ofSeconds(90);
     /** The checker reads a leader's clock when a transaction is committed, which can take seconds. */
@@ -30,8 +31,12 @@ final class StoredDelays {
     /** The name of an item after {@code retryNow}. */
     private static final String MADE_DUE = "\\d{3}\\.1\\..*";
 
-    /** A call of {@code nack} for the item with this name. */
-    private record Nack(String name, long atNanos) {}
+    /**
+     * A call of {@code nack} or {@code postpone} for the item with this name.
+     *
+     * @param counted how many deliveries count up to then
+     */
+    private record Nack(String name, long atNanos, int counted) {}
 
     private final WorkloadContext context;
     private final SimCluster cluster;
@@ -49,11 +54,17 @@ final class StoredDelays {
     }
 
     /** Returns an item with a long delay. If the consumer still has the claim a little later, it is deployed again. */
-    void nack(ProgramRun run, Delivery<String> delivery) {
+    void giveBack(ProgramRun run, Delivery<String> delivery, boolean postpones) {
         if (isLatest(delivery)) {
-            nacks.put(delivery.item(), new Nack(nameOf(delivery), cluster.nowNanos()));
+            nacks.put(
+                    delivery.item(),
+                    new Nack(nameOf(delivery), cluster.nowNanos(), delivery.count() - (postpones ? 1 : 0)));
         }
-        delivery.nack(DELAY);
+        if (postpones && !context.has(Mistake.FAILED_INSTEAD_OF_POSTPONED)) {
+            delivery.postpone(DELAY);
+        } else {
+            delivery.nack(DELAY);
+        }
         CompletableFuture<Void> ended = delivery.closeAsync();
         run.after(DEPLOYMENT_MILLIS, () -> {
             if (!ended.isDone()) {
@@ -63,7 +74,7 @@ final class StoredDelays {
     }
 
     /** An item with its old name had no stored delay, so its delay has ended with the consumer's session. */
-    void delivered(Delivery<String> delivery) {
+    void delivered(ProgramRun run, Delivery<String> delivery) {
         Nack nack = isLatest(delivery) ? nacks.remove(delivery.item()) : null;
         String name = nameOf(delivery);
         if (nack == null || name.equals(nack.name()) || name.matches(NO_DUE_TIME)) {
@@ -75,6 +86,22 @@ final class StoredDelays {
         if (!wasRetried && waited.plus(excused).compareTo(DELAY) < 0) {
             cluster.violated(NOT_EARLY, delivery.item() + " was delivered as " + name + " after only " + waited);
         }
+        if (excused.compareTo(DELAY) < 0) { // otherwise retryNow may have renamed the item after further claims
+            checkCount(run, delivery, nack.counted());
+        }
+    }
+
+    /** Only the claims of the item's new znode may have been added. The server counts both their creations and their deletions. */
+    private void checkCount(ProgramRun run, Delivery<String> delivery, int counted) {
+        var _ = run.client()
+                .async()
+                .exists(ZnodePath.parent(delivery.path()), null)
+                .thenAccept(found -> found.filter(item -> item.czxid() < delivery.fencingToken())
+                        .map(item -> counted + (item.cversion() + item.numChildren()) / 2)
+                        .filter(max -> delivery.isHeld() && delivery.count() > max)
+                        .ifPresent(max -> cluster.violated(
+                                NOT_COUNTED,
+                                delivery.item() + " came as delivery " + delivery.count() + ", not " + max)));
     }
 
     private boolean isLatest(Delivery<String> delivery) {

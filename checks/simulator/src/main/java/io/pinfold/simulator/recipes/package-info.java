@@ -31,7 +31,10 @@
  *   <li>{@code jobs}: one run at a time; no period is completed twice.
  *   <li>{@code election}: one leader; observers see the terms in order.
  *   <li>{@code queue}: each item is handled by one consumer at a time, and acknowledged once; order per key;
- *       deduplication; dead letters only after a rejection or too many deliveries; no stored retry delay ends early.
+ *       deduplication; dead letters only after a rejection or too many deliveries; no stored retry delay ends early, and no
+ *       postponed delivery counts.
+ *   <li>{@code batches}: the order per key, also while consumers poll a backlog that grows by whole buckets; a batch has
+ *       at most one item of a key; each item is handled before it leaves the queue.
  *   <li>{@code replace}: a key is delivered again after each successful call; the last replacement wins; a key has at
  *       most one item that was never claimed.
  *   <li>{@code counter}: each change happens exactly once, or once or never if its outcome is unknown; no id twice.
