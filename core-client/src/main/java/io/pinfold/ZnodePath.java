@@ -37,6 +37,9 @@ public final class ZnodePath {
         int start = 1;
         for (int i = 1; i <= length; i++) {
             char c = i < length ? path.charAt(i) : '/';
+            if (c > '/' && c < 0x7f) {
+                continue; // most characters need none of the following checks
+            }
             if (c == '/') {
                 if (i == start) {
                     return "has an empty element at character " + i;

@@ -145,24 +145,7 @@ public final class JuteWriter {
      * @param text the string; null is written as length −1
      */
     public void writeString(@Nullable String text) {
-        if (text == null) {
-            writeInt(-1);
-            return;
-        }
-        int length = text.length();
-        ensure(Math.addExact(length, 4));
-        byte[] to = bytes;
-        int at = size + 4;
-        for (int i = 0; i < length; i++) {
-            char c = text.charAt(i);
-            if (c >= 0x80) {
-                writeBuffer(text.getBytes(StandardCharsets.UTF_8));
-                return;
-            }
-            to[at + i] = (byte) c;
-        }
-        INT.set(to, size, length);
-        size = at + length;
+        writeBuffer(text == null ? null : text.getBytes(StandardCharsets.UTF_8));
     }
 
     /**

@@ -25,9 +25,14 @@ public final class SessionTable {
     private static final int OVER = Integer.MIN_VALUE;
 
     /** Imported znodes of one transaction can have the same ordinal, so the path decides last. */
-    private static final Comparator<Znode> BY_CREATION = Comparator.comparingLong(Znode::czxid)
-            .thenComparingInt(node -> node.ordinal)
-            .thenComparing((one, other) -> one == other ? 0 : one.path().compareTo(other.path()));
+    private static final Comparator<Znode> BY_CREATION = (one, other) -> {
+        if (one.czxid != other.czxid) { // a chain of comparators costs a transaction with many znodes measurably more
+            return Long.compare(one.czxid, other.czxid);
+        }
+        return one == other || one.ordinal != other.ordinal
+                ? Integer.compare(one.ordinal, other.ordinal)
+                : one.path().compareTo(other.path());
+    };
 
     private final TreeMap<Long, Session> sessions = new TreeMap<>();
     /** The sessions that are over, but still own znodes. */
