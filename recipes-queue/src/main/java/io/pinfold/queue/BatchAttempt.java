@@ -123,7 +123,8 @@ final class BatchAttempt {
                     + OVERHEAD_BYTES;
             measured++;
             ClaimedItem content = nextDelivery(item, node);
-            hasEnded |= content == null || members.size() == room || bytes > BatchLimit.MAX_BYTES && !members.isEmpty();
+            boolean isTooLarge = bytes > BatchLimit.MAX_BYTES && !members.isEmpty();
+            hasEnded |= content == null || members.size() == room || isTooLarge;
             if (content == null) {
                 source.unfitForBatch(item);
             } else if (hasEnded) {

@@ -93,7 +93,7 @@ final class Claimer<T> {
     /** {@return whether an attempt was started} If not, the listener hears of a change later. */
     boolean startAttempt(boolean mayStandBy) {
         int size = Math.clamp(context.markers().room(), 1, limit.next());
-        if (reading != null || size > 1 && attempts > 0 && claimable.freeCount() < size) {
+        if (reading != null || (size > 1 && attempts > 0 && claimable.freeCount() < size)) {
             return false; // more items gather until the attempt in flight has ended
         }
         List<Item> items = source.nextBatch(mayStandBy, size);

@@ -24,7 +24,7 @@ final class RepeatedItems {
 
     /** {@return whether the delivery with this number may share a batch} */
     boolean mayShare(int count) {
-        return count == 1 || haveRecovered() && allowsDelivery.test(count + 1);
+        return count == 1 || (haveRecovered() && allowsDelivery.test(count + 1));
     }
 
     /** {@return whether the series has just become long enough} */

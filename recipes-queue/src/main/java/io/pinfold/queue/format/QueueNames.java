@@ -3,7 +3,6 @@ package io.pinfold.queue.format;
 import io.pinfold.ZnodePath;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.regex.Pattern;
 
 /** The names of a queue's znodes, apart from its items. {@code OwnLayout} has a picture of them. Stateless. */
 public final class QueueNames {
@@ -25,7 +24,6 @@ public final class QueueNames {
     public static final List<String> REQUIRED_CHILDREN = List.of(ITEMS, CLAIMS, PRODUCERS, CLOCK);
 
     private static final int BUCKET_DIGITS = 10;
-    private static final Pattern BUCKET = Pattern.compile("\\d{" + BUCKET_DIGITS + "}");
 
     private QueueNames() {}
 
@@ -89,7 +87,7 @@ public final class QueueNames {
 
     /** {@return the number of a bucket; empty for other names} */
     public static OptionalInt bucketNumber(String name) {
-        if (!BUCKET.matcher(name).matches() || Long.parseLong(name) > Integer.MAX_VALUE) {
+        if (name.length() != BUCKET_DIGITS || !ItemNameParser.isDigits(name) || Long.parseLong(name) > Integer.MAX_VALUE) {
             return OptionalInt.empty();
         }
         return OptionalInt.of(Integer.parseInt(name));

@@ -40,7 +40,11 @@ final class BatchRuns implements Runs {
 
     @Override
     public Optional<Item> next(boolean mayStandBy) {
-        if (isListing || !continuesToPoll()) {
+        if (isListing) {
+            return Optional.empty();
+        }
+        if (claimable.freeCount() < PollingPolicy.MIN_BACKLOG && !policy.hasBacklogBehindKeys()) {
+            listener.resync();
             return Optional.empty();
         }
         if (first == null) {
@@ -78,25 +82,19 @@ final class BatchRuns implements Runs {
         hasRivals &= allClaims - ownClaims > ownClaims / 4;
         starts.claimsCounted(ownClaims, allClaims);
         // Slow handlers may claim nothing for several polls.
-        return policy.hasTraffic(allClaims) || policy.hasBacklog() && allClaims + claimable.markerCount() > 0;
+        return (policy.hasBacklog() && allClaims + claimable.markerCount() > 0)
+                || (policy.hasBacklogBehindKeys() && policy.hasTraffic(allClaims));
     }
 
     @Override
     public void pollEnded() {
         ownClaims = 0;
-        first = null;
-        if (hasRivals) {
+        if (!hasRivals) {
+            first = null;
+        } else if (starts.isHeadRunDue()) { // otherwise the run continues, because a new one costs a listing
             nextRun(starts.spread());
         }
         listener.changed();
-    }
-
-    private boolean continuesToPoll() {
-        boolean hasBacklog = policy.hasBacklog() || policy.hasBacklogBehindKeys();
-        if (!hasBacklog) {
-            listener.resync();
-        }
-        return hasBacklog;
     }
 
     private void nextRun(int spread) {

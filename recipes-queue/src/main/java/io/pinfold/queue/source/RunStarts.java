@@ -46,11 +46,15 @@ final class RunStarts {
         spreadLimit = Math.min(MAX_SPREAD_IN_STEPS * step, 2 * allClaims);
     }
 
+    boolean isHeadRunDue() {
+        return headRuns >= 1;
+    }
+
     /** {@return the start of the next run} There must be a free item. */
     Start choose(int nextSpread) {
         spread = Math.max(2 * step, Math.min(spreadLimit, nextSpread));
         List<Item> head = head();
-        boolean isAtHead = headRuns >= 1;
+        boolean isAtHead = isHeadRunDue();
         headRuns -= isAtHead ? 1 : 0;
         return new Start(head.get(isAtHead ? 0 : position(head)).bucket(), isAtHead);
     }
