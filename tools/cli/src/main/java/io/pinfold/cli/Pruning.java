@@ -8,6 +8,7 @@ import io.pinfold.ZnodePath;
 import io.pinfold.cli.PublishedKeys.Source;
 import io.pinfold.client.Node;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.framework.Waiting;
 import io.pinfold.shell.DataText;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -42,15 +43,15 @@ record Pruning(@Nullable Node storedList, List<Removal> removals) {
      *
      * @throws IOException if the root has keys of others, or a file has lost too many
      */
-    static Pruning read(PinfoldClient client, SettingChanges changes) throws IOException, InterruptedException {
+    static Pruning read(PinfoldClient client, SettingChanges changes, KeyReads reads) throws IOException, InterruptedException {
         String path = changes.pathOf(PublishedKeys.KEY);
-        Node list = client.exists(path).isPresent() ? client.get(path) : null;
+        Node list = Waiting.forever(reads.take(path)).orElse(null);
         PublishedKeys last = list == null
                 ? PublishedKeys.NONE
                 : PublishedKeys.parse(list.data())
                         .orElseThrow(() -> refusal("the list of keys in " + path + " has an unknown format. Use the"
                                 + " release that has written it, or delete that znode"));
-        StoredKeys stored = new StoredKeys(changes, last.keys());
+        StoredKeys stored = new StoredKeys(changes, last.keys(), reads);
         stored.search(client);
         if (!stored.unknown().isEmpty()) {
             throw refusal(changes.root() + " has keys that are not in these settings, and that the last --prune has not"

@@ -41,6 +41,11 @@ final class RehearsalCommand implements Callable<Integer> {
             List.of("status"),
             List.of("shell", "stat", "/a"),
             List.of("why", "/a/b"),
+            List.of("publish", "/a/settings", "--parents", "--prune", "key=1", "directory/key=1"),
+            List.of("publish", "/a/settings", "--prune", "key=2"),
+            // With this record, the job is not due, as in most of its calls.
+            List.of("create", "/a/job", "0 1 rehearsal"),
+            List.of("job", "--every=9999mo", "--zone=Europe/Berlin", "/a/job", "--", "true"),
             List.of("delete", "-r", "/a"));
 
     private static final List<String> LOAD =

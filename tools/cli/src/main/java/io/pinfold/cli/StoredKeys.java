@@ -9,8 +9,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Searches the root of {@code pinfold publish --prune} for the znodes that the settings do not set. It leaves out ephemeral znodes and
@@ -24,11 +26,13 @@ final class StoredKeys implements SubtreeWalk.Visitor {
 
     private final SettingChanges changes;
     private final Set<String> published;
+    private final KeyReads reads;
     private final NavigableMap<String, Stat> unset = new TreeMap<>();
     private final List<String> unknown = new ArrayList<>();
 
-    /** @param published the keys of the last {@code --prune} */
-    StoredKeys(SettingChanges changes, Set<String> published) {
+    /** Takes the keys that the last {@code --prune} has published. */
+    StoredKeys(SettingChanges changes, Set<String> published, KeyReads reads) {
+        this.reads = reads;
         this.changes = changes;
         this.published = published;
     }
@@ -37,6 +41,13 @@ final class StoredKeys implements SubtreeWalk.Visitor {
         new SubtreeWalk(client, this).from(changes.root(), complaint -> {
             throw new NoAuthException(changes.root(), "nothing was changed, because " + complaint);
         });
+    }
+
+    @Override
+    public CompletableFuture<Optional<Stat>> stat(PinfoldClient client, String path) {
+        return changes.values().containsKey(changes.keyOf(path))
+                ? reads.statAndKeep(path)
+                : client.async().exists(path, null);
     }
 
     @Override

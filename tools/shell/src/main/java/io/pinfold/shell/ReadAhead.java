@@ -22,16 +22,18 @@ final class ReadAhead {
     private static final int MAX_ZNODES = 5_000;
 
     private final PinfoldClient client;
+    private final SubtreeWalk.Visitor visitor;
     private final Map<String, CompletableFuture<Optional<Stat>>> stats = new HashMap<>();
     private final Map<String, CompletableFuture<Children>> listings = new HashMap<>();
 
-    ReadAhead(PinfoldClient client) {
+    ReadAhead(PinfoldClient client, SubtreeWalk.Visitor visitor) {
         this.client = client;
+        this.visitor = visitor;
     }
 
     CompletableFuture<Optional<Stat>> takeStat(String path) {
         CompletableFuture<Optional<Stat>> read = stats.remove(path);
-        return read == null ? client.async().exists(path, null) : read;
+        return read == null ? visitor.stat(client, path) : read;
     }
 
     List<String> takeChildren(String path) throws InterruptedException {
@@ -72,7 +74,7 @@ final class ReadAhead {
             for (Map.Entry<String, CompletableFuture<List<String>>> parent : parents.entrySet()) {
                 for (String name : await(parent.getValue()).stream().sorted().toList()) {
                     String child = ZnodePath.child(parent.getKey(), name);
-                    level.put(child, client.async().exists(child, null));
+                    level.put(child, visitor.stat(client, child));
                 }
             }
             stats.putAll(level);

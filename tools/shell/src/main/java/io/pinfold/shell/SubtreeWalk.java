@@ -26,6 +26,11 @@ import org.jspecify.annotations.Nullable;
 public final class SubtreeWalk {
     /** Learns what there is. */
     public interface Visitor {
+        /** {@return the metadata of a znode below the top; empty if it is missing} A visitor may read its data with the same request. */
+        default CompletableFuture<Optional<Stat>> stat(PinfoldClient client, String path) {
+            return client.async().exists(path, null);
+        }
+
         /** A znode exists. Its siblings are told next, and then what is below them. */
         default void found(String path) throws IOException {}
 
@@ -65,7 +70,7 @@ public final class SubtreeWalk {
     public SubtreeWalk(PinfoldClient client, Visitor visitor) {
         this.client = client;
         this.visitor = visitor;
-        this.reads = new ReadAhead(client);
+        this.reads = new ReadAhead(client, visitor);
     }
 
     /**
