@@ -21,6 +21,7 @@ class DistributedLockRegistryTest {
     record Stock(LockRegistry<DistributedLock> locks) {}
 
     @Test
+    @SuppressWarnings("LockNotBeforeTry") // closing the context releases the lock after a failure
     void registryHasDistributedLocksThatLastUntilTheyAreUnlocked() {
         ApplicationContextRunner shop = Stack.with(Stock.class);
         shop.run(first -> shop.run(second -> {

@@ -50,7 +50,9 @@ public final class CurrentLock {
         List<String> parts = KeyExpression.partsOf(Objects.requireNonNull(key, "key")).stream()
                 .map(String::valueOf)
                 .toList();
-        return Optional.ofNullable(CURRENT.get()).map(current -> current.byKey().get(parts));
+        Leases current = CURRENT.get();
+        Lease lease = current == null ? null : current.byKey().get(parts);
+        return Optional.ofNullable(lease);
     }
 
     static @Nullable Object call(Leases leases, Work work) throws Exception {

@@ -109,6 +109,20 @@ class LoggingTest {
         return lock::unlock;
     }
 
+    /** The order of ShedLock's advice is the application's choice, and its lock guards a schedule. */
+    @Test
+    void shedLockInsideATransactionIsOnlyLogged() {
+        Applications.with(Database.class).run(context -> {
+            PlatformTransactionManager manager = context.getBean(PlatformTransactionManager.class);
+            LockProvider locks = context.getBean(LockProvider.class);
+            TransactionStatus transaction = manager.getTransaction(TransactionDefinition.withDefaults());
+            locks.lock(forAMinute("feed")).orElseThrow().unlock();
+            manager.commit(transaction);
+        });
+
+        assertThat(warnings).singleElement().asString().contains("lock-released-in-transaction", "/feed");
+    }
+
     @Test
     void correctUseOfTransactionsLogsNothing() {
         Applications.with(Database.class, LostLeaseTest.Methods.class).run(context -> {
