@@ -33,7 +33,7 @@ class PostponeTest {
                 Delivery<String> item =
                         builder(consumer).maxDeliveries(1).build().take();
                 assertEquals(List.of("first", id, 1), List.of(item.item(), item.id(), item.count()));
-                assertEquals(5 * round, ensemble.elapsed().minus(start).toSeconds());
+                assertEquals(5L * round, ensemble.elapsed().minus(start).toSeconds());
                 item.postpone(DELAY);
             }
         }

@@ -87,7 +87,9 @@ public final class QueueNames {
 
     /** {@return the number of a bucket; empty for other names} */
     public static OptionalInt bucketNumber(String name) {
-        if (name.length() != BUCKET_DIGITS || !ItemNameParser.isDigits(name) || Long.parseLong(name) > Integer.MAX_VALUE) {
+        if (name.length() != BUCKET_DIGITS
+                || !ItemNameParser.isDigits(name)
+                || Long.parseLong(name) > Integer.MAX_VALUE) {
             return OptionalInt.empty();
         }
         return OptionalInt.of(Integer.parseInt(name));
