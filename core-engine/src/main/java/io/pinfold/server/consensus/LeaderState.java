@@ -253,6 +253,7 @@ final class LeaderState extends RoleState {
         }
         if (replica.now - aloneSinceNanos >= replica.options.staggerNanos() && replica.now >= excusedUntilNanos) {
             suspectSilentVoters();
+            replica.status().majorityLost();
             replica.stepDown(replica.epoch);
             return;
         }

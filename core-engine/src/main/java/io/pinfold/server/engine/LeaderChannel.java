@@ -78,6 +78,11 @@ final class LeaderChannel {
         return upToDateNanos;
     }
 
+    /** Notes the time of the last turn on the engine's clock. The other times here are those of the {@link ServingClock}. */
+    void turnEnded(long engineNanos) {
+        upToDateNanos = isOpen() ? engineNanos : upToDateNanos;
+    }
+
     /** {@return whether this member has on its disk what was committed when it found the leader} */
     boolean isCaughtUp(long durableZxid) {
         return state == State.OPEN && durableZxid >= catchUpZxid;
@@ -86,7 +91,6 @@ final class LeaderChannel {
     // ---- time without a leader, or behind it ----
 
     void advance(long nowNanos) {
-        upToDateNanos = isOpen() ? now : upToDateNanos; // the last turn: the process may have stood still since then
         now = nowNanos;
         if (isServed()) {
             leaderlessSinceNanos = Long.MAX_VALUE;

@@ -44,6 +44,39 @@ class LeadershipHistoryTest {
         assertEquals(Succession.UNKNOWN, newLeaderAt(3).succession());
     }
 
+    @Test
+    void leaderThatLosesItsMajoritySaysSo() {
+        team.kill(2);
+        team.kill(3);
+        team.run(3_000);
+
+        assertEquals(
+                "member 1 lost its majority", view(1).leaderships().getLast().reason());
+    }
+
+    @Test
+    void leaderThatHandsOverHasNotLostItsMajority() {
+        handOver();
+
+        List<LeaderPeriod> periods = view(1).leaderships();
+        assertEquals("member 1 stepped down", periods.get(periods.size() - 2).reason());
+    }
+
+    @Test
+    void pauseDoesNotShiftTheTimeOfALaterLoss() {
+        team.passForAll(20_000);
+        team.run(10_000);
+        team.kill(1);
+        team.kill(3);
+        team.run(3_000);
+
+        assertEquals(view(2).leaderships().getLast().sinceNanos(), view(2).upToDateNanos(), 100_000_000);
+    }
+
+    private EngineView view(int member) {
+        return team.member(member).engine.inspect();
+    }
+
     private void handOver() {
         team.member(1).turn(() -> assertTrue(team.member(1).engine.transferLeadership()));
         team.settle();

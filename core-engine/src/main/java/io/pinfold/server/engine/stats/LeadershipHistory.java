@@ -1,6 +1,6 @@
 package io.pinfold.server.engine.stats;
 
-import io.pinfold.server.consensus.ReplicaStatus.Succession;
+import io.pinfold.server.consensus.ReplicaStatus;
 import java.util.ArrayDeque;
 import java.util.List;
 
@@ -11,27 +11,16 @@ public final class LeadershipHistory {
     private final ArrayDeque<LeaderPeriod> terms = new ArrayDeque<>();
 
     /** This member may have found a leader, or lost it. */
-    public void changed(int leader, long epoch, Succession succession, boolean isLinkedWithLast, long nowNanos) {
+    public void changed(int leader, long epoch, ReplicaStatus status, long nowNanos) {
         LeaderPeriod last = terms.peekLast();
         if (last != null && last.leader() == leader && (leader == 0 || last.epoch() == epoch)) {
             return;
         }
-        String reason = "";
-        if (leader == 0 && last != null) {
-            reason = isLinkedWithLast
-                    ? "member " + last.leader() + " was silent or stepped down"
-                    : "the connection to member " + last.leader() + " was lost";
-        }
-        terms.add(new LeaderPeriod(nowNanos, leader, epoch, reason, succession));
+        String reason = leader == 0 && last != null ? status.whyLost(last.leader()) : "";
+        terms.add(new LeaderPeriod(nowNanos, leader, epoch, reason, status.succession()));
         if (terms.size() > MOST) {
             terms.remove();
         }
-    }
-
-    /** {@return the last leader; 0 if there was none} */
-    public int last() {
-        LeaderPeriod last = terms.peekLast();
-        return last == null ? 0 : last.leader();
     }
 
     public List<LeaderPeriod> terms() {
