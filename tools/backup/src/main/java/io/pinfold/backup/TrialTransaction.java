@@ -1,6 +1,8 @@
 package io.pinfold.backup;
 
+import io.pinfold.ErrorCode;
 import io.pinfold.Op;
+import io.pinfold.PinfoldException;
 import io.pinfold.TransactionFailedException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.PinfoldClient;
@@ -54,6 +56,15 @@ final class TrialTransaction {
                 .apply(String.valueOf(e.getMessage()))
                 .replaceFirst("^The transaction .*? failed: ", "")
                 .replace("; nothing was changed", "");
-        return new TransactionFailedException(e.failedOp(), e.codes(), path, beginning + " " + path + ": " + reason);
+        return new TransactionFailedException(
+                e.failedOp(), e.codes(), path, beginning + " " + path + ": " + reason + remedy(e));
+    }
+
+    /** {@return what to do about a missing permission, as the end of a message; empty for other failures} */
+    static String remedy(PinfoldException e) {
+        return e.code() == ErrorCode.NO_AUTH
+                ? "; log in with --auth-file FILE or --tls-cert FILE as a user who has this permission. If the ACL grants it"
+                        + " to nobody, log in as the super user, which pinfold.superPasswordFile defines on the servers"
+                : "";
     }
 }

@@ -178,6 +178,7 @@ class RestoreObstaclesTest extends BackupScene {
         client.delete(LATE + "/child");
         client.setAcl(LATE, READ_AND_ADMIN);
         assertRefused("would reject " + LATE + "/child");
+        assertRefused("If the ACL grants it to nobody, log in as the super user");
     }
 
     @Test
