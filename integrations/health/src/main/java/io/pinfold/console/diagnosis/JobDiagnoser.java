@@ -52,7 +52,8 @@ record JobDiagnoser(PinfoldClient client, String path) {
         Node node = client.get(path);
         JobRecord last = recordIn(node);
         failure = failure.filter(stored -> stored.isCurrent(last == null ? 0 : last.fencingToken()));
-        Map<String, String> facts = new LinkedHashMap<>(last == null ? Map.of(LAST_RUN, "none") : facts(last, node));
+        Map<String, String> facts =
+                new LinkedHashMap<>(last == null ? Map.of(LAST_RUN, "none") : facts(last, node, failure));
         failure.ifPresent(stored -> addFailure(stored, facts));
         return Optional.of(new Diagnosis(
                 path,
@@ -123,12 +124,19 @@ record JobDiagnoser(PinfoldClient client, String path) {
         return JobRecord.parse(node.data(), node.stat());
     }
 
-    private static Map<String, String> facts(JobRecord last, Node node) {
+    private Map<String, String> facts(JobRecord last, Node node, Optional<StoredFailure> failure) {
         Map<String, String> facts = new LinkedHashMap<>();
         facts.put(LAST_RUN, "period " + last.period());
         last.start().ifPresent(start -> facts.put("period start", start.toString()));
-        facts.put("recorded at", Instant.ofEpochMilli(node.stat().mtime()).toString());
+        Optional<Instant> recorded = last.recordedAt(
+                node.stat(),
+                client.exists(lockPath()).orElse(null),
+                failure.map(StoredFailure::fencingToken).orElse(0L));
+        recorded.ifPresent(time -> facts.put("recorded at", time.toString()));
         facts.put("recorded by", last.owner());
+        if (recorded.isEmpty()) {
+            facts.put("note", "the record was restored, so the time of the run is unknown");
+        }
         return facts;
     }
 

@@ -27,7 +27,7 @@ public record Health(
         List<Alarm> pending,
         List<String> unchecked,
         @Nullable RecipeTotals totals) {
-    /** The verdict that the console and {@code pinfold status} show, the worst first. */
+    /** The verdict that the console and {@code pinfold status} show, the worst first. Only the console waits for the alarm delay before a missing member counts as degraded. */
     public enum State {
         CRITICAL,
         DEGRADED,

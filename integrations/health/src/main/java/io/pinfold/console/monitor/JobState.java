@@ -8,6 +8,7 @@ import io.pinfold.console.diagnosis.RecipeLayout.Marker;
 import io.pinfold.locks.format.StoredFailure;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.tree.Znode;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,12 +16,14 @@ import org.jspecify.annotations.Nullable;
  * What the znodes of a job say about it. Reading them takes a constant time. Immutable.
  *
  * @param last the last recorded run; null if there is none
+ * @param recordedAt when that run was recorded; null if that is unknown, as after a restore
  * @param failure the last failure; null if there is none, or if a later run has been recorded
  * @param failureAcl who may read the failure
  * @param runner the holder of the job's lock; null if there is none
  */
 public record JobState(
         @Nullable JobRecord last,
+        @Nullable Instant recordedAt,
         @Nullable StoredFailure failure,
         List<Acl> failureAcl,
         @Nullable ContenderInfo runner) {
@@ -58,9 +61,14 @@ public record JobState(
             return null;
         }
         ContenderInfo runner = lock == null ? null : holderOf(lock);
+        long failedToken = failure == null ? 0 : failure.fencingToken();
+        Instant recordedAt = last == null
+                ? null
+                : last.recordedAt(node.stat(), lock == null ? null : lock.stat(), failedToken)
+                        .orElse(null);
         return child != null && failure != null && failure.isCurrent(last == null ? 0 : last.fencingToken())
-                ? new JobState(last, failure, child.acl(), runner)
-                : new JobState(last, null, List.of(), runner);
+                ? new JobState(last, recordedAt, failure, child.acl(), runner)
+                : new JobState(last, recordedAt, null, List.of(), runner);
     }
 
     private static @Nullable JobRecord recordIn(Znode node) {

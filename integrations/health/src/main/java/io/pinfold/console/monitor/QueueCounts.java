@@ -10,6 +10,7 @@ package io.pinfold.console.monitor;
  * @param dead how many were given up
  * @param oldestMillis when the oldest item was put, by the clock of the leader; 0 without items
  * @param dueSinceMillis since when the oldest item of the backlog has been waiting for a consumer; 0 without a backlog
+ * @param deadSinceMillis when the oldest dead letter became one; 0 without dead letters
  * @param isPaused whether consumers take no items
  */
 public record QueueCounts(
@@ -20,6 +21,7 @@ public record QueueCounts(
         int dead,
         long oldestMillis,
         long dueSinceMillis,
+        long deadSinceMillis,
         boolean isPaused) {
     /** {@return how many items are due and not claimed} */
     public int waiting() {

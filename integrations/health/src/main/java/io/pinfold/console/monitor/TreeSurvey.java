@@ -53,6 +53,13 @@ final class TreeSurvey implements TreeWalk.Visitor, Scan {
      */
     record Deadlock(Problem problem, Visibility visibility, Instant since, long firstSeenNanos, boolean hasLasted) {}
 
+    /** The conditions of one kind that are not listed, with the start of the oldest. */
+    private record LeftOut(int count, Instant since) {
+        LeftOut plus(LeftOut other) {
+            return new LeftOut(count + other.count, since.isBefore(other.since) ? since : other.since);
+        }
+    }
+
     /**
      * What a survey found. Immutable.
      *
@@ -86,7 +93,7 @@ final class TreeSurvey implements TreeWalk.Visitor, Scan {
     /** The oldest of each kind; the youngest of them is the first. */
     private final Map<AlarmKind, PriorityQueue<Alarm>> conditions = new EnumMap<>(AlarmKind.class);
 
-    private final Map<AlarmKind, Integer> leftOut = new EnumMap<>(AlarmKind.class);
+    private final Map<AlarmKind, LeftOut> leftOut = new EnumMap<>(AlarmKind.class);
     private final Map<AlarmKind, Set<String>> tokens = new EnumMap<>(AlarmKind.class);
     private final Set<String> unchecked = new LinkedHashSet<>();
     private int stalledHolders;
@@ -285,8 +292,7 @@ final class TreeSurvey implements TreeWalk.Visitor, Scan {
                 conditions.computeIfAbsent(condition.kind(), kind -> new PriorityQueue<>(Alarm.ORDER.reversed()));
         oldest.add(condition);
         if (oldest.size() > MAX_LISTED_OF_A_KIND) {
-            oldest.remove();
-            leftOut.merge(condition.kind(), 1, Integer::sum);
+            leftOut.merge(condition.kind(), new LeftOut(1, oldest.remove().since()), LeftOut::plus);
         }
     }
 
@@ -341,11 +347,11 @@ final class TreeSurvey implements TreeWalk.Visitor, Scan {
         conditions.values().forEach(all::addAll);
         // One cause raises one alarm.
         all.removeIf(alarm -> alarm.kind() == AlarmKind.LONG_WAIT && deadlocks.containsKey(alarm.subject()));
-        leftOut.forEach((kind, count) -> all.add(Alarm.of(
+        leftOut.forEach((kind, others) -> all.add(Alarm.of(
                 kind,
                 Alarm.OTHER_PATHS,
-                Instant.ofEpochMilli(nowMillis),
-                "the same is true of " + PathDiagnoser.counted(count, "more path", "more paths"),
+                others.since,
+                "the same is true of " + PathDiagnoser.counted(others.count, "more path", "more paths"),
                 "resolve the listed alarms, and the next ones will be listed")));
         return new Result(
                 startNanos,
