@@ -12,6 +12,7 @@ import io.pinfold.server.transport.LocalClient;
 import io.pinfold.server.transport.LoginOptions;
 import io.pinfold.server.transport.NodeLoop;
 import io.pinfold.tls.TlsConfig;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
@@ -60,6 +61,11 @@ final class OperatorLogins implements ConsoleProvider.People, Operator.Login {
     @Override
     public boolean areServedUnknown() {
         return requiresNoScheme() && !needsRealLogin;
+    }
+
+    @Override
+    public @Nullable InetSocketAddress clientAddress() {
+        return acceptor.address();
     }
 
     /** {@return whether a client that can connect is served without an identity} */

@@ -71,6 +71,10 @@ public interface ConsoleProvider {
          */
         ServerConnection connect(String address, List<AuthId> proven, Executor loop, ServerConnectionListener listener);
 
+        /** {@return where a person's own client can connect to this member, without TLS if possible; null while it starts} */
+        @Nullable
+        InetSocketAddress clientAddress();
+
         /** Writes to the audit log, if it is to have such lines. */
         void audit(AuditLine.Kind kind, AuditLine line, AuditLine.Result result);
     }

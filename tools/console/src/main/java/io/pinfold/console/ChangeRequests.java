@@ -81,7 +81,7 @@ final class ChangeRequests {
 
     /** Waits until this member has everything that is committed. Without the others it would compare old data with what was shown. */
     private CompletableFuture<Void> upToDate(Viewer viewer) {
-        return change(viewer, client -> client.sync(ZnodePath.ROOT));
+        return Outage.explain(queries, change(viewer, client -> client.sync(ZnodePath.ROOT)), Outage.UNCHANGED);
     }
 
     private static Result result(@Nullable Throwable failure) {
@@ -93,11 +93,15 @@ final class ChangeRequests {
 
     private CompletableFuture<String> begin(Viewer viewer, Query change) {
         return switch (change.view()) {
-            case "set" -> set(viewer, change).thenApply(_ -> DONE);
-            case "delete" -> delete(viewer, change).thenApply(_ -> DONE);
+            case "set" ->
+                Outage.explain(queries, set(viewer, change), Outage.UNCHANGED).thenApply(_ -> DONE);
+            case "delete" ->
+                Outage.explain(queries, delete(viewer, change), Outage.UNCHANGED)
+                        .thenApply(_ -> DONE);
             case "retry" -> retry(viewer, change);
             case "retry-all" -> retryAll(viewer, ZnodePath.check(change.needed("path")));
-            case "end-session" -> endSession(viewer, change.hex("id")).thenApply(_ -> DONE);
+            case "end-session" ->
+                endSession(viewer, change.hex("id"), change.text("state")).thenApply(_ -> DONE);
             default -> throw new IllegalArgumentException("the console cannot do " + change.view());
         };
     }
@@ -211,14 +215,15 @@ final class ChangeRequests {
 
     /** {@return how many dead letters were moved, and how many remain; fails if none was moved} */
     private CompletableFuture<String> moveBack(Viewer viewer, String path, Retry retry) {
-        return clients.run(viewer.person(), client -> {
-                    try {
-                        return retry.run(client);
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                        throw new OutcomeUnknownException(path, "the console stopped during the retry");
-                    }
-                })
+        CompletableFuture<Integer> moving = clients.run(viewer.person(), client -> {
+            try {
+                return retry.run(client);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new OutcomeUnknownException(path, "the console stopped during the retry");
+            }
+        });
+        return Outage.explain(queries, moving, "the retry has stopped, possibly after some letters were put back")
                 .thenCompose(moved ->
                         ItemsView.countDeadLetters(queries, viewer, path).thenApply(left -> retried(moved, left)));
     }
@@ -238,8 +243,10 @@ final class ChangeRequests {
     /**
      * A session may be ended by its own user and by the administrators of the root, if they may also delete all its ephemeral znodes.
      * Completes when it has ended.
+     *
+     * @param shown the state of the session that the page has shown; empty to end it in any state
      */
-    private CompletableFuture<Void> endSession(Viewer viewer, long id) {
+    private CompletableFuture<Void> endSession(Viewer viewer, long id, String shown) {
         AtomicReference<@Nullable Znode> last = new AtomicReference<>();
         return queries.run(view -> {
                     Znode node = view.sessions().ephemeralAfter(id, last.get());
@@ -252,7 +259,8 @@ final class ChangeRequests {
                     }
                     return node != null;
                 })
-                .thenCompose(checked -> queries.ask(view -> {
+                .thenCompose(_ -> requireUnchanged(viewer, id, shown))
+                .thenCompose(_ -> queries.ask(view -> {
                     if (!isOwnerOrAdministrator(view, viewer, id)) {
                         throw new IllegalArgumentException(
                                 "to end the session of another user, you need the admin permission on /");
@@ -263,6 +271,17 @@ final class ChangeRequests {
                     return null;
                 }))
                 .thenCompose(asked -> awaitEnd(id, PATIENCE));
+    }
+
+    private CompletableFuture<Void> requireUnchanged(Viewer viewer, long id, String shown) {
+        SessionZnodes owned = new SessionZnodes(viewer, id);
+        return queries.run(owned).thenRun(() -> {
+            if (!shown.isEmpty() && !shown.equals(owned.state())) {
+                throw new IllegalArgumentException(
+                        "the session was not ended, because what it holds or waits for changed"
+                                + " after it was shown to you; review it and try again");
+            }
+        });
     }
 
     /** The leader ends the session, and may be lost before it does. */

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Walks through everything below a path, in steps that do not hold up the node loop. Stateless but for whom it asks. */
@@ -127,21 +128,24 @@ record Subtree(MemberQueries queries) {
 
     /** {@return a text that is another one if a znode came, went or changed} */
     static String state(List<ZnodeState> copies) {
+        return digest(copies.stream()
+                .map(copy -> copy.path()
+                        + '\n'
+                        + copy.czxid()
+                        + ' '
+                        + copy.mzxid()
+                        + ' '
+                        + copy.aversion()
+                        + ' '
+                        + copy.childrenCreated()
+                        + '\n'));
+    }
+
+    /** {@return a digest of some lines, whatever their order} */
+    static String digest(Stream<String> lines) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            copies.stream()
-                    .map(copy -> copy.path()
-                            + '\n'
-                            + copy.czxid()
-                            + ' '
-                            + copy.mzxid()
-                            + ' '
-                            + copy.aversion()
-                            + ' '
-                            + copy.childrenCreated()
-                            + '\n')
-                    .sorted()
-                    .forEach(line -> digest.update(line.getBytes(StandardCharsets.UTF_8)));
+            lines.sorted().forEach(line -> digest.update(line.getBytes(StandardCharsets.UTF_8)));
             return HexFormat.of().formatHex(digest.digest());
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JVM has SHA-256", e);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.Acl;
 import io.pinfold.Op;
 import io.pinfold.Stat;
+import io.pinfold.console.diagnosis.PathDiagnoser;
 import io.pinfold.locks.JobGuard;
 import io.pinfold.locks.JobRun;
 import java.io.IOException;
@@ -17,7 +18,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The page of jobs in a real browser, and who may see what there. */
 class JobsBrowserTest extends BrowserScene {
@@ -61,7 +65,7 @@ class JobsBrowserTest extends BrowserScene {
     }
 
     @Test
-    void restoredJobAppearsWithItsPeriodAndTheTimeOfTheRestore() throws Exception {
+    void restoredJobAppearsWithItsPeriodButWithoutTheTimeOfTheRestore() throws Exception {
         Instant then = Instant.now().minus(Duration.ofDays(3));
         JobGuard late = JobGuard.builder(client, "/late")
                 .period(Duration.ofDays(1))
@@ -79,9 +83,49 @@ class JobsBrowserTest extends BrowserScene {
 
         awaitText(".sum", "2 jobs");
         long start = then.truncatedTo(ChronoUnit.DAYS).toEpochMilli();
-        long restored = client.get("/restored-at-once").stat().mtime();
-        awaitText("tbody tr", "period start " + when(start) + "recorded at " + when(restored));
+        awaitText("tbody tr", "period start " + when(start) + "restored record of a run on");
+        assertFalse(text("tbody").contains("recorded at"));
         awaitText("section", "An atMostOnce job is recorded when it starts");
+    }
+
+    /** A restore with {@code --replace} writes the record into the existing znode. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void overwrittenRecordIsNoLaterRun(boolean hasFailedSince) throws Exception {
+        String path = "/replaced-" + hasFailedSince;
+        JobGuard earlier = JobGuard.builder(client, path)
+                .period(Duration.ofDays(1))
+                .clock(InstantSource.fixed(Instant.now().minus(Duration.ofDays(3))))
+                .build();
+        assertTrue(earlier.runIfDue(_ -> {}));
+        LoginTest.eventually(() -> earlier.inspect().running().isEmpty());
+        if (hasFailedSince) {
+            fail(job(path));
+        }
+        open("jobs?filter=" + path);
+        awaitText("tbody", "recorded at " + when(client.get(path).stat().mtime()));
+        assertTrue(PathDiagnoser.examine(client, path).facts().containsKey("recorded at"));
+
+        client.set(path, client.get(path).data());
+        if (hasFailedSince) { // the failure alone must tell
+            lock(client, path + "/running", "next").acquire().close();
+        }
+
+        awaitText("tbody", "restored record");
+        Map<String, String> facts = PathDiagnoser.examine(client, path).facts();
+        assertFalse(facts.containsKey("recorded at"), facts::toString);
+        assertTrue(facts.containsKey("period start"), facts::toString);
+    }
+
+    @Test
+    void failureSaysThatALoginShowsItsException() {
+        fail(job("/anonymous"));
+        open("jobs?filter=/anonymous");
+        awaitText("tbody", "java.io.IOException");
+
+        click("Log out ada");
+
+        awaitText("tbody", "Log in to see the exception.");
     }
 
     @Test
@@ -97,12 +141,8 @@ class JobsBrowserTest extends BrowserScene {
 
             client.multi(ops);
 
-            awaitText("tbody td:nth-child(2)", "recorded at");
+            awaitText("tbody td:nth-child(2)", "on billing-1");
         }
-    }
-
-    private String when(long millis) {
-        return browser.evaluate("import('./dom.js').then(dom => dom.when(" + millis + "))");
     }
 
     @Test

@@ -201,6 +201,32 @@ class OutageBrowserTest extends BrowserScene {
     }
 
     @Test
+    void withoutAQuorumEachActionSaysSoAndThatNothingWasChanged() throws Exception {
+        String cause = ", because there is no quorum: this member has no leader";
+        try (WorkQueue<String> queue = WorkQueue.at(user, "/letters", Codec.TEXT)) {
+            queue.put("letter");
+            queue.take().reject("refused");
+            user.create("/unsaved", "old".getBytes(UTF_8));
+            open(ensemble.server(2), "queues?path=/letters");
+            awaitText("aside", "refused");
+            loseQuorum();
+
+            click("Retry all dead letters");
+            awaitText("aside", "nothing was changed" + cause);
+            go("locks?path=/any");
+            awaitText("aside .alarm", "this path cannot be examined" + cause);
+            go("tree?node=/unsaved");
+            click("Edit");
+            enter("textarea", "mine");
+            click("Save");
+            awaitText("aside .alarm", "nothing was changed" + cause);
+
+            regainQuorum();
+            assertEquals(1, queue.deadLetters().size());
+        }
+    }
+
+    @Test
     void saveWithoutAQuorumKeepsItsTextAndCanBeRepeated() throws Exception {
         user.create("/saved", "old".getBytes(UTF_8));
         open(ensemble.server(2), "tree?node=/saved");

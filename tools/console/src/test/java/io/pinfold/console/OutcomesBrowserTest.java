@@ -8,23 +8,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.Acl;
 import io.pinfold.CreateMode;
 import io.pinfold.NoNodeException;
-import io.pinfold.backup.BackupCommands;
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
 import io.pinfold.queue.WorkQueue;
 import io.pinfold.server.tree.NodeKind;
-import io.pinfold.shell.Connector;
 import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
-import picocli.CommandLine.Option;
 
 /** What a real browser says before and after a change. */
 class OutcomesBrowserTest extends BrowserScene {
@@ -32,41 +26,15 @@ class OutcomesBrowserTest extends BrowserScene {
     private static final CreateOptions SEQUENTIAL = CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL);
     private static final Acl BOB = new Acl(Acl.ALL, "digest", "bob:c2VjcmV0IG9mIGJvYiwgaGFzaGU=");
 
-    static final class Servers implements Connector {
-        @Option(names = "--connect")
-        private String servers = "";
-
-        @Override
-        public String servers() {
-            return servers;
-        }
-
-        @Override
-        public PinfoldClient connect(String name, @Nullable String others, boolean isReadOnly) {
-            PinfoldClient connected = PinfoldClient.connect(servers);
-            connected.awaitConnected(Duration.ofMinutes(1));
-            return connected;
-        }
-    }
-
-    /** Downloads the copy, and deletes the subtree of the open dialog. {@return the file that the dialog's command names} */
-    private Path downloadAndDelete(String path, Path downloads) {
+    /** Downloads the copy, and deletes the subtree of the open dialog. {@return what runs the dialog's command} */
+    private Runnable downloadAndDelete(String path, Path downloads) {
         browser.downloadTo(downloads);
         click("Download them first");
         String command = text("dialog code");
-        assertTrue(command.startsWith("pinfold restore "), command);
-        Path file = downloads.resolve(command.substring("pinfold restore ".length()));
-        LoginTest.eventually(() -> Files.exists(file));
         enter("dialog input", path);
         click("Delete");
         awaitText("aside", "Deleted ");
-        return file;
-    }
-
-    private void restore(Path file) {
-        CommandLine program = new CommandLine(CommandLine.Model.CommandSpec.create());
-        BackupCommands.add(program, Servers::new);
-        assertEquals(0, program.execute("restore", file.toString(), "--connect", server.connectString()));
+        return () -> assertEquals("", RestoreRun.of(command, downloads).error());
     }
 
     @Test
@@ -84,14 +52,14 @@ class OutcomesBrowserTest extends BrowserScene {
         awaitText("dialog", "Delete 3 znodes?");
         assertEquals("", text("dialog .alarm"));
 
-        Path file = downloadAndDelete("/shops/north west", downloads);
+        Runnable restore = downloadAndDelete("/shops/north west", downloads);
         assertTrue(client.exists("/shops/north west").isEmpty());
         try {
             client.delete("/shops");
         } catch (NoNodeException e) {
             // the server has already deleted the empty container
         }
-        restore(file);
+        restore.run();
 
         assertEquals("größe", value("/shops/north west"));
         assertEquals(acl, client.getAcl("/shops/north west"));
@@ -115,9 +83,9 @@ class OutcomesBrowserTest extends BrowserScene {
         click("Delete…");
         awaitText("dialog .alarm", "The ACL of 1 znode cannot be copied completely");
 
-        Path file = downloadAndDelete("/guarded", downloads);
+        Path file = downloads.resolve(text("dialog code").split(" ")[2]);
+        downloadAndDelete("/guarded", downloads).run();
         assertFalse(new String(Files.readAllBytes(file), UTF_8).contains(BOB.id()));
-        restore(file);
 
         assertEquals(List.of(anyone), client.getAcl("/guarded"));
     }
@@ -125,15 +93,15 @@ class OutcomesBrowserTest extends BrowserScene {
     @Test
     void secondCopyOfAPathHasItsOwnFile(@TempDir Path downloads) {
         String path = "/設定/東京";
-        Path file = downloads;
+        Runnable restore = () -> {};
         for (String version : List.of("older", "newer")) {
             create(path, version);
             open("tree?path=" + URLEncoder.encode(path, UTF_8));
             click("Delete…");
-            file = downloadAndDelete(path, downloads);
+            restore = downloadAndDelete(path, downloads);
         }
 
-        restore(file);
+        restore.run();
 
         assertEquals("newer", value(path));
     }
@@ -152,7 +120,7 @@ class OutcomesBrowserTest extends BrowserScene {
         awaitText("dialog", "Delete 3 znodes?");
         awaitText("dialog", "/growing/second");
         assertEquals("null", browser.evaluate("document.querySelector('a[download]')"), "the old copy is withdrawn");
-        restore(downloadAndDelete("/growing", downloads));
+        downloadAndDelete("/growing", downloads).run();
 
         assertEquals("2", value("/growing/second"));
     }

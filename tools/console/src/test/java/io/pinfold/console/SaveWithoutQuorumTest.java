@@ -65,6 +65,7 @@ class SaveWithoutQuorumTest {
             client.sync("/");
             String answer = ErrorText.json(failure);
             String value = new String(client.get("/saved").data(), UTF_8);
+            assertTrue(answer.contains("no quorum"), answer);
             // On a slow machine, the member can notice the loss before the write is sent.
             assertTrue(answer.contains("\"isUnknown\":true") || value.equals("old"), answer);
             assertEquals(

@@ -15,11 +15,14 @@ final class LeaderEvents {
     /** A shorter time without a leader is only mentioned with the next leader. */
     private static final long LONG_GAP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** A member that starts dials its peers while they dial it, and loses the leader briefly if they close the spare link. */
+    private static final long SETTLING_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final History history;
     private @Nullable LeaderPeriod last;
     private boolean isGapRecorded;
-    /** Whether this member has had a leader since it started. */
-    private boolean hadLeader;
+    /** The first leader that this member has had since it started; null before that. */
+    private @Nullable LeaderPeriod first;
 
     LeaderEvents(History history) {
         this.history = history;
@@ -37,8 +40,8 @@ final class LeaderEvents {
         }
         if (last != null && last.leader() == 0 && !isGapRecorded && nowNanos - last.sinceNanos() >= LONG_GAP_NANOS) {
             isGapRecorded = true;
-            history.add(
-                    new Event(millis(last, nowNanos, nowMillis), Kind.NO_LEADER, 0, last.epoch(), -1, last.reason()));
+            String reason = first == null ? "none was found after the start" : last.reason();
+            history.add(new Event(millis(last, nowNanos, nowMillis), Kind.NO_LEADER, 0, last.epoch(), -1, reason));
         }
     }
 
@@ -47,19 +50,23 @@ final class LeaderEvents {
     }
 
     private void found(LeaderPeriod period, long atMillis) {
+        boolean hadLeader = first != null;
         LeaderPeriod gap = hadLeader && last != null && last.leader() == 0 ? last : null;
         Kind kind = kind(period);
         String detail = switch (kind) {
             case UNKNOWN ->
                 hadLeader ? "this member was not asked to vote" : "it was elected before this member joined";
-            case FAILURE, SAME_LEADER -> gap == null ? "the former leader was lost" : gap.reason();
+            case FAILURE -> gap == null ? "the former leader was lost" : gap.reason();
+            case SAME_LEADER -> "it led throughout, but this member had no contact with it";
             default -> "";
         };
-        if (kind != Kind.SAME_LEADER || hadLeader || isGapRecorded) { // a restart of a follower changes no leader
+        first = first == null ? period : first;
+        boolean isSettling =
+                period.epoch() == first.epoch() && period.sinceNanos() - first.sinceNanos() < SETTLING_NANOS;
+        if (kind != Kind.SAME_LEADER || !isSettling || isGapRecorded) { // a restart of a follower changes no leader
             long gapMillis = gap == null ? -1 : TimeUnit.NANOSECONDS.toMillis(period.sinceNanos() - gap.sinceNanos());
             history.add(new Event(atMillis, kind, period.leader(), period.epoch(), gapMillis, detail));
         }
-        hadLeader = true;
     }
 
     private Kind kind(LeaderPeriod period) {
@@ -69,7 +76,7 @@ final class LeaderEvents {
         }
         return switch (period.succession()) {
             case HAND_OVER -> Kind.HAND_OVER;
-            case ELECTION -> hadLeader ? Kind.FAILURE : Kind.START;
+            case ELECTION -> first == null ? Kind.START : Kind.FAILURE;
             case UNKNOWN -> Kind.UNKNOWN;
         };
     }

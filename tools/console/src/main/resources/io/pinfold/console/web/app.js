@@ -1,7 +1,7 @@
 // Shows one page at a time, and keeps it up to date. The address after # says which page, and what is chosen on it.
-import { el, modal, setNow, today } from './dom.js';
+import { closeDialog, el, modal, setNow, today } from './dom.js';
 import * as frame from './frame.js';
-import { address, get, isEditing, isNeeded, link, loadSession, post, session, updateClose } from './page.js';
+import { address, get, hasOnlyCopy, isEditing, isNeeded, link, loadSession, post, session, updatePanel } from './page.js';
 import changes from './changes.js';
 import ensemble from './ensemble.js';
 import jobs from './jobs.js';
@@ -19,6 +19,8 @@ const PAUSE = 2_000; // before a member that refused is asked again
 let current;
 let stream;
 let answers = []; // for each query of the page, its view and its last data
+let isLoggingOut = false;
+let position; // where the page was scrolled to, until its list is back
 
 function show() {
   const { name, parameters } = address();
@@ -35,8 +37,16 @@ function show() {
     }
   }
   current.choose?.(parameters);
-  updateClose();
+  updatePanel();
   listen(page.queries(parameters));
+  restorePosition();
+}
+
+const scrolled = () => [document.scrollingElement, ...main.querySelectorAll('.scroll')];
+function restorePosition() {
+  if (!position || !answers[0]?.data) return;
+  scrolled().forEach((element, i) => { element.scrollTop = position[i] ?? 0; });
+  position = undefined;
 }
 
 function listen(queries) {
@@ -44,16 +54,20 @@ function listen(queries) {
   if (stream?.source === source) return;
   stream?.close();
   stream = undefined;
+  answers = queries.map(query => ({ view: query.split('?')[0] }));
+  if (isLoggingOut) return forget();
+  const needsLogin = session().loginRequired && !session().user;
+  frame.demandLogin(needsLogin);
+  if (needsLogin) return withhold('Log in to see this.');
   if (document.hidden || !queries.length) return;
   const opened = new EventSource(source);
   opened.source = source;
   const reopenSoon = () => setTimeout(() => stream === opened && reopen(), PAUSE);
-  answers = queries.map(query => ({ view: query.split('?')[0] }));
   frame.ask(queries);
   opened.onopen = () => frame.ask(queries); // also after an interruption
   opened.onerror = () => {
-    frame.lose();
-    if (opened.readyState !== EventSource.CLOSED) return; // the browser tries again itself, but not after an HTTP error
+    if (opened.readyState !== EventSource.CLOSED) return frame.lose(); // the browser tries again itself, but not after an HTTP error
+    frame.ask(queries);
     checkLogin().then(() => get(queries[0])).catch(failure => frame.lose(failure.message));
     reopenSoon();
   };
@@ -71,6 +85,7 @@ function listen(queries) {
     frame.answer(i, data);
     answers[i].data = data;
     current.update(answers[i].view, data);
+    restorePosition();
   }));
   stream = opened;
 }
@@ -83,11 +98,15 @@ function reopen() {
 
 const redraw = () => answers.forEach(({ view, data }) => data && current.update(view, data));
 
-// Removes all that the page has shown to a login that has ended. Typed text and the copy of a deletion stay.
-function forget() {
-  document.querySelector('dialog[open]')?.close();
-  answers.forEach(answer => { answer.data = { error: 'the login of this page has ended' }; });
+// Replaces all that the page shows with a reason. Typed text and the copy of a deletion stay.
+function withhold(error) {
+  answers.forEach(answer => { answer.data = { error }; });
   redraw();
+}
+
+function forget() {
+  closeDialog();
+  withhold('the login of this page has ended');
 }
 
 let day = today();
@@ -112,18 +131,34 @@ async function checkLogin() {
 // A page with something that is not saved goes on as it is.
 async function loggedIn(dialog) {
   dialog.close();
+  tabs.postMessage('');
   if (!isNeeded()) return location.reload();
   await loadSession();
   header();
   reopen();
 }
 
-// A hidden tab has no stream that would tell it of the logout.
+// A tab that is hidden, or waits for a login, has no stream that would tell it of the change.
 const tabs = new BroadcastChannel('logout');
 tabs.onmessage = () => checkLogin().catch(forget);
-function loggedOut() {
+
+// The values leave the page at once. They stay away while the member is asked again, because it still accepts the login.
+async function logout() {
+  if (isLoggingOut) return;
+  isLoggingOut = true;
+  reopen();
+  const hasFailed = () => post('logout', {}, AbortSignal.timeout(2 * PAUSE)).then(loadSession).then(() => false, () => true);
+  while (await hasFailed()) {
+    tabs.postMessage('');
+    frame.failLogout(true);
+    await new Promise(resume => setTimeout(resume, PAUSE));
+  }
   tabs.postMessage('');
-  location.reload();
+  if (!isNeeded()) return location.reload();
+  isLoggingOut = false;
+  frame.failLogout(false);
+  header();
+  reopen();
 }
 
 function login() {
@@ -145,18 +180,26 @@ function header() {
   const me = session();
   state.textContent = me.ended ? me.ended + ' · ' : '';
   about.replaceChildren(state, 'member ' + me.member + ' · ', me.user
-    ? el('button', { class: 'plain', onclick: () => post('logout', {}).then(loggedOut) }, 'Log out ' + me.user)
+    ? el('button', { class: 'plain', onclick: logout }, 'Log out ' + me.user)
     : el('button', { class: 'plain', onclick: login }, 'Log in'));
 }
 
 // Each entry of the history is numbered, so that the page can undo a step without overwriting an entry.
 let entry = { number: history.state ?? 0, hash: location.hash };
+const positions = []; // of the entries that were left
+history.scrollRestoration = 'manual'; // the browser would scroll before the rows have arrived
 history.replaceState(entry.number, '');
 addEventListener('hashchange', event => {
+  const isKnown = history.state !== null;
   const number = history.state ?? entry.number + (location.hash === entry.hash ? 0 : 1);
   history.replaceState(number, '');
   const isOther = event.oldURL && location.hash !== entry.hash; // not only another filter or other rows of the same page
-  if (isOther && isEditing() && !confirm('Leave this znode? What you typed is not saved.')) return history.go(entry.number - number);
+  if (isOther && isEditing() && !confirm('Leave ' + main.querySelector('aside h1').textContent + '? What you typed is not saved.')) return history.go(entry.number - number);
+  if (isOther) closeDialog(); // it is about what the page showed before
+  if (number !== entry.number) {
+    positions[entry.number] = scrolled().map(element => element.scrollTop);
+    position = isKnown ? positions[number] : undefined;
+  }
   entry = { number, hash: location.hash };
   show();
 });
@@ -171,13 +214,14 @@ addEventListener('keydown', event => {
 });
 
 document.querySelector('nav').append(...pages.map(page => el('a', { href: link(page.name) }, page.title)));
-addEventListener('beforeunload', event => isEditing() && event.preventDefault());
+addEventListener('beforeunload', event => (isEditing() || hasOnlyCopy()) && event.preventDefault());
 function begin() {
   loadSession().then(me => {
     setNow(me.now);
     frame.meet(me.member);
     header();
     show();
+    if (me.loginRequired && !me.user) login();
   }, failure => {
     frame.lose(failure.message);
     setTimeout(begin, PAUSE);

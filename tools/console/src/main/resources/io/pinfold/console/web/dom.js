@@ -174,9 +174,13 @@ export function modal(...content) {
   return dialog;
 }
 
+export const closeDialog = () => document.querySelector('dialog[open]')?.close();
+
 // Shows the outcome of an action on whatever page is open by now, and leaves that page as it is.
 export function announce(...content) {
-  (document.querySelector('aside') ?? document.querySelector('section')).prepend(el('div', { class: 'outcome', role: 'status' }, ...content));
+  const outcome = el('div', { class: 'outcome', role: 'status' }, ...content);
+  (document.querySelector('aside') ?? document.querySelector('section')).prepend(outcome);
+  return outcome;
 }
 
 // Asks before something that cannot be undone; what is to be typed again, if anything, is the last argument.

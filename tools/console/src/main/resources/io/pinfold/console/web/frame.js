@@ -12,13 +12,18 @@ let facts = { lostAt: now(), parts: [] };
 //   member   its number, once it has answered
 //   lostAt   since when there is no connection to it; undefined while there is one
 //   refusal  why it does not answer
+//   needsLogin, hasLogoutFailed  why the page asks for no data
 //   heardAt  when it last said that it is there
 //   outdated, knownAt  what keeps it from knowing the latest changes, and until when it knew them; 0 is before its start
 //   lateSince  since when a part of the page has been waiting for an update; 0 if none has for long
 //   parts    for each query of the page, since when its answer is awaited, or the error or the gap in the answer
-export function judge({ member, lostAt, refusal, heardAt, outdated, knownAt, lateSince, parts }, at) {
+export function judge({ member, needsLogin, hasLogoutFailed, lostAt, refusal, heardAt, outdated, knownAt, lateSince, parts }, at) {
   const name = member ? 'member ' + member : 'this member';
-  const old = (text, since) => ({ isOld: true, since, text: text + '. This page shows what was known ' + (since ? 'at ' + when(since) : 'before it started') + '.' });
+  if (hasLogoutFailed) return { text: 'The logout failed, because ' + name + ' did not answer. Your login may still be valid, so this page keeps trying.' };
+  if (needsLogin) return { isCalm: true, text: 'This server requires a login. Log in to see this page.' };
+  // A member that had no leader, or was silent, knew nothing newer when the connection ended.
+  const known = outdated ? knownAt : (lostAt ?? at) - heardAt > SILENCE ? heardAt : lostAt;
+  const old = (text, since) => ({ isOld: true, since, known, text: text + '. This page shows what was known ' + (known ? 'at ' + when(known) : 'before it started') + '.' });
   if (lostAt !== undefined) return old((refusal ? 'No answers from ' : 'Not connected to ') + name + (refusal ? ': ' + refusal : ''), lostAt);
   if (at - heardAt > SILENCE) return old('No sign of life from ' + name, heardAt);
   if (outdated) return old(name[0].toUpperCase() + name.slice(1) + ' ' + outdated, knownAt);
@@ -32,11 +37,12 @@ export function judge({ member, lostAt, refusal, heardAt, outdated, knownAt, lat
 }
 
 function show() {
-  const { isLive = false, isOld = false, since, text } = judge(facts, now());
+  const { isLive = false, isOld = false, isCalm = false, since, known, text } = judge(facts, now());
   if (!isLive && now() - since < HASTE) return;
   about.classList.toggle('live', isLive);
   document.body.classList.toggle('old', isOld);
-  setClock(isOld ? since || facts.heardAt : undefined); // a lock is not held for longer than somebody knows
+  notice.classList.toggle('calm', isCalm);
+  setClock(isOld ? known || facts.heardAt : undefined); // a lock is not held for longer than somebody knows
   if (notice.textContent !== text) notice.textContent = text;
 }
 setInterval(show, 500);
@@ -47,8 +53,10 @@ function learn(news) {
 }
 
 export const meet = member => learn({ member });
+export const demandLogin = needsLogin => learn({ needsLogin });
+export const failLogout = hasLogoutFailed => learn({ hasLogoutFailed });
 // All answers on the page are from before now.
-export const ask = queries => learn({ lostAt: facts.lostAt ?? now(), refusal: undefined, parts: queries.map(() => ({ awaitedSince: now() })) });
+export const ask = queries => learn({ lostAt: facts.lostAt ?? now(), parts: queries.map(() => ({ awaitedSince: now() })) });
 export const lose = refusal => learn({ lostAt: facts.lostAt ?? now(), refusal });
-export const hear = ({ outdated, knownAt, lateSince }) => learn({ lostAt: undefined, heardAt: now(), outdated, knownAt, lateSince });
+export const hear = ({ outdated, knownAt, lateSince }) => learn({ lostAt: undefined, refusal: undefined, heardAt: now(), outdated, knownAt, lateSince });
 export const answer = (number, { error, partial }) => learn({ parts: facts.parts.map((part, i) => i !== number ? part : { error, partial, at: error && part.error ? part.at : now() }) });

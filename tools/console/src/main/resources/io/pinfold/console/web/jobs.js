@@ -1,4 +1,4 @@
-import { amend, follow, link } from './page.js';
+import { amend, follow, link, session as me } from './page.js';
 import { arrows, count, el, label, since, table, when } from './dom.js';
 
 const name = 'jobs';
@@ -6,11 +6,12 @@ const quiet = text => el('span', { class: 'quiet' }, text);
 const by = ({ at, owner }) => [when(at), ' ', quiet('on'), ' ', label(owner || '?')];
 
 const recorded = ({ last }) => !last ? quiet('none')
-  : el('div', {}, last.periodStart !== undefined && el('div', {}, quiet('period start'), ' ', when(last.periodStart)), el('div', {}, quiet('recorded at'), ' ', ...by(last)));
+  : el('div', {}, last.periodStart !== undefined && el('div', {}, quiet('period start'), ' ', when(last.periodStart)),
+    last.at ? el('div', {}, quiet('recorded at'), ' ', ...by(last)) : el('div', {}, quiet('restored record of a run on'), ' ', label(last.owner || '?')));
 
 const failure = ({ failure }) => !failure ? '' : !failure.at ? el('span', { class: 'alarm' }, 'failed; not readable')
   : el('div', {}, el('div', { class: 'alarm' }, count(failure.count, 'failure', 'failures in a row')),
-    el('div', {}, ...by(failure)), failure.exception && el('div', { class: 'quiet' }, label(failure.exception)));
+    el('div', {}, ...by(failure)), el('div', { class: 'quiet' }, failure.exception ? label(failure.exception) : !me().user && 'Log in to see the exception.'));
 
 const runner = ({ runner }) => !runner ? '' : !runner.session ? quiet('not readable')
   : el('div', {}, label(runner.owner || runner.session, link('sessions', { id: runner.session })),

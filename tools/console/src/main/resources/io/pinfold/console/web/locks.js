@@ -4,9 +4,14 @@ import { arrows, badges, count, el, exactly, label, since, table } from './dom.j
 const name = 'locks';
 let chosen = {};
 
-const who = row => row.holders
-  ? el('span', {}, label(row.holder ?? 'not readable'), row.holders > 1 && ' and ' + count(row.holders - 1, 'other', 'others'))
-  : el('span', { class: 'quiet' }, 'free');
+// The holders of a semaphore are its permits, and one owner can have several.
+function who({ kind, holder, holders, owners, mayHaveMoreOwners, size }) {
+  const isSemaphore = kind === 'semaphore';
+  const others = (isSemaphore ? owners : holders) - 1;
+  return el('span', {}, holders ? label(holder ?? 'not readable') : el('span', { class: 'quiet' }, 'free'),
+    others > 0 && ' and ' + (isSemaphore && mayHaveMoreOwners ? 'at least ' : '') + count(others, 'other', 'others'),
+    isSemaphore && el('span', { class: 'quiet' }, ', ' + (size ? holders.toLocaleString('en') + ' of ' : '') + count(size || holders, 'permit', 'permits')));
+}
 
 export default {
   name,
@@ -82,12 +87,15 @@ function detail(path) {
   return ({ error, diagnosis, handOvers }) => {
     seats.hidden = more.hidden = past.hidden = true;
     if (error) {
-      summary.textContent = '';
+      summary.textContent = token.textContent = '';
+      seats.update([]);
+      history.update([]);
       problems.replaceChildren(el('p', { class: 'alarm' }, error));
       return;
     }
-    summary.textContent = diagnosis.kind + ', ' + diagnosis.verdict;
-    problems.replaceChildren(...diagnosis.faults.map(fault => el('p', { class: 'alarm' }, fault)), ...[diagnosis.doubt, ...diagnosis.gaps ?? []].filter(Boolean).map(doubt => el('p', {}, doubt)));
+    const isGone = diagnosis.kind === 'nothing'; // the first fault says so, but the server removes the znode of every free lock
+    summary.textContent = isGone ? 'Nobody holds or waits for this path. It has no znode, which is normal for a free lock.' : diagnosis.kind + ', ' + diagnosis.verdict;
+    problems.replaceChildren(...diagnosis.faults.slice(isGone ? 1 : 0).map(fault => el('p', { class: 'alarm' }, fault)), ...[diagnosis.doubt, ...diagnosis.gaps ?? []].filter(Boolean).map(doubt => el('p', {}, doubt)));
     seats.update(diagnosis.seats);
     seats.hidden = more.hidden = !diagnosis.seats.length;
     token.textContent = diagnosis.seats[0]?.tokenText ?? '';

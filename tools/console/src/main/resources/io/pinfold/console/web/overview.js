@@ -15,7 +15,8 @@ const reason = alarm => title(alarm) + (!alarm.subject ? '' : isPath(alarm) ? ' 
 function health({ state, unchecked, members }, [worst, ...others]) {
   if (worst) {
     const word = { critical: 'Critical', degraded: 'Degraded', pending: 'Not healthy' }[state];
-    return [word + ' since ' + when(Date.parse(worst.since)),
+    const causes = [worst, ...others].filter(alarm => alarm.isPending === worst.isPending && (state !== 'critical' || alarm.severity === 'critical'));
+    return [word + ' since ' + when(Math.min(...causes.map(alarm => Date.parse(alarm.since)))),
       reason(worst) + (others.length ? ', and ' + count(others.length, 'other condition', 'other conditions') : '') + (worst.isPending ? '; no alarm yet.' : '.')];
   }
   if (state === 'pending') return ['Not healthy', 'Member ' + members.find(member => !member.isUp).id + ' cannot be reached; no alarm yet.'];

@@ -2,6 +2,7 @@
 import { el } from './dom.js';
 
 const main = document.querySelector('main');
+const copies = el('div'); // of deleted znodes; it moves along from panel to panel
 let me = {};
 
 async function answer(request) {
@@ -15,8 +16,8 @@ async function answer(request) {
 export const get = (view, signal) => answer(fetch('api/' + view, { signal }));
 
 // A failure has isUnknown if the change may have been made.
-export const post = (change, values) =>
-  answer(fetch('api/' + change, { method: 'POST', headers: { 'X-Pinfold-Console': '1' }, body: new URLSearchParams(values) })).catch(failure => {
+export const post = (change, values, signal) =>
+  answer(fetch('api/' + change, { method: 'POST', headers: { 'X-Pinfold-Console': '1' }, body: new URLSearchParams(values), signal })).catch(failure => {
     if (failure.error && !failure.isLost) throw failure;
     throw Object.assign(new Error('The outcome is unknown, because the response was lost: ' + failure.message), { isUnknown: true });
   });
@@ -28,6 +29,14 @@ export const isEditing = () => main.querySelector('textarea') !== null;
 
 // Whether the page has something that would be lost with it, such as the only copy of what was deleted.
 export const isNeeded = () => document.querySelector('textarea, a[download]') !== null;
+
+export const hasOnlyCopy = () => copies.hasChildNodes();
+
+// Shows something on every page, until it is removed.
+export function keep(element) {
+  copies.append(element);
+  updatePanel();
+}
 
 export const loadSession = async () => me = await get('me');
 
@@ -55,8 +64,10 @@ export function follow(box, text = '') {
   if (box.value !== text) box.value = text;
 }
 
-// Close leads to the present address without the parameter that opened the panel.
-export function updateClose() {
+// Puts the copies on top. Close leads to the present address without the parameter that opened the panel.
+export function updatePanel() {
+  const place = main.querySelector('aside') ?? main.querySelector('section');
+  if (hasOnlyCopy() && copies.parentElement !== place) place.prepend(copies);
   const close = main.querySelector('a[data-closes]');
   const { name, parameters } = address();
   if (close) close.href = link(name, { ...parameters, [close.dataset.closes]: undefined });
@@ -68,7 +79,7 @@ export function panel(title, parameter, ...content) {
   if (!title) {
     aside?.remove();
     main.classList.remove('split');
-    return;
+    return updatePanel();
   }
   if (!aside) {
     aside = el('aside');
@@ -79,5 +90,5 @@ export function panel(title, parameter, ...content) {
   aside.replaceChildren(
     el('div', { class: 'head' }, el('h1', {}, title), parameter && el('a', { class: 'quiet', 'data-closes': parameter, title: 'Close (Esc)' }, 'Close')),
     ...content.filter(Boolean));
-  updateClose();
+  updatePanel();
 }

@@ -1,5 +1,5 @@
 import { amend, follow, link, panel, post, session as me } from './page.js';
-import { arrows, badges, count, el, label, since, table, when } from './dom.js';
+import { arrows, badges, count, el, label, now, since, table, when } from './dom.js';
 
 const name = 'queues';
 let chosen = {};
@@ -46,6 +46,7 @@ export default {
         if (data.error) {
           rows = [];
           list.update(rows);
+          showDetail?.row();
           sum.textContent = data.error;
           return;
         }
@@ -95,24 +96,36 @@ function detail(path) {
   let letters; // identifies the list; a letter that fails again has the same ID, but another age
   let retried; // the list at the last click, which is out of date after a success
   let isRetrying = false;
+  let deadTotal;
+  let result; // of the last click: a text, its place, and the list that it describes
   const outcome = el('p', { role: 'status' });
+  // A result leaves with the list that it describes. Until the list has as many letters as remained, it names none.
+  const showResult = () => {
+    if (result && (result.remaining ?? deadTotal) === deadTotal) result.letters ??= letters;
+    if (result?.letters !== undefined && result.letters !== letters) result = undefined;
+    problem.textContent = outcome.textContent = '';
+    if (result) result.place.textContent = result.letters === undefined ? result.meanwhile ?? result.text : result.text;
+  };
   const allow = () => { retry.disabled = retryAll.disabled = isRetrying || first === undefined || letters === retried; };
   const change = async (click, action, values) => {
     if (click.detail > 1) return; // the second half of a double click
     isRetrying = true;
     retried = letters;
-    problem.textContent = outcome.textContent = '';
+    result = undefined;
+    showResult();
     allow();
     try {
       const { moved, remaining } = await post(action, values);
       const isPartial = action === 'retry-all' && remaining > 0;
-      (isPartial ? problem : outcome).textContent = count(moved, 'dead letter was', 'dead letters were') + ' put back, and ' + count(remaining, 'remains', 'remain') + '.'
-        + (isPartial ? ' A letter remains if a client holds it, or if it has failed in the meantime.' : '');
+      const done = count(moved, 'dead letter was', 'dead letters were') + ' put back';
+      result = { place: isPartial ? problem : outcome, remaining, meanwhile: done + ' at ' + when(now()) + '.',
+        text: done + ', and ' + count(remaining, 'remains', 'remain') + '.' + (isPartial ? ' A letter remains if a client holds it, or if it has failed in the meantime.' : '') };
     } catch (failure) {
-      problem.textContent = failure.message;
+      result = { place: problem, text: failure.message };
       retried = undefined;
     }
     isRetrying = false;
+    showResult();
     allow();
   };
   const retry = el('button', { onclick: click => change(click, 'retry', { path, item: first }) }, 'Retry the first one');
@@ -130,13 +143,15 @@ function detail(path) {
     note.textContent = data.error ?? (!data.isQueue ? 'This znode is not a work queue in the format of Pinfold.' : data.isPaused ? 'The queue is paused: consumers receive no items until it is resumed. ' : data.total ? '' : 'The queue is empty.')
       + (data.items.length < data.total ? (data.items.length ? 'The first ' + data.items.length + ' that you may read, of ' : 'You may not read its ') + count(data.total, 'item', 'items') : '');
     items.hidden = given.hidden = watchers.hidden = !data.isQueue;
+    items.update(data.items ?? []);
+    dead.update(data.dead ?? []);
+    deadTotal = data.deadTotal;
+    letters = deadTotal + (data.dead ?? []).map(letter => letter.id + letter.since).join();
+    showResult();
     if (!data.isQueue) return;
     watchers.replaceChildren(...data.watchers.length ? ['Consumers connected to this member: ', ...data.watchers.flatMap((each, i) => [i ? ', ' : '', label(each)])] : ['No consumer is connected to this member.']);
-    items.update(data.items);
     items.hidden = !data.items.length;
-    dead.update(data.dead);
     first = (data.dead.find(letter => !letter.consumer) ?? data.dead[0])?.id;
-    letters = data.deadTotal + data.dead.map(letter => letter.id + letter.since).join();
     more.textContent = data.dead.length < data.deadTotal ? 'Showing ' + data.dead.length + ' of ' + count(data.deadTotal, 'dead letter', 'dead letters') : '';
     given.hidden = !data.deadTotal;
     allow();

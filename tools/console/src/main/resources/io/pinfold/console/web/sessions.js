@@ -40,7 +40,7 @@ export default {
         follow(filter, chosen.filter);
         if (chosen.id !== shown) {
           shown = chosen.id;
-          showDetail = shown ? detail(shown) : panel();
+          showDetail = shown ? detail(shown, () => rows.find(row => row.id === shown)?.name) : panel();
         }
         list.update(rows, shown);
       },
@@ -66,11 +66,18 @@ export default {
   }
 };
 
-function detail(id) {
+const MAX_NAMED = 5;
+function listed(verb, znodes) {
+  const paths = [...new Set(znodes.map(each => each.path))];
+  return paths.length > 0 && el('p', {}, 'It ' + verb + ' ' + paths.slice(0, MAX_NAMED).join(', ') + (paths.length > MAX_NAMED ? ' and others.' : '.'));
+}
+
+function detail(id, clientName) {
   const showEnd = () => panel(id, 'id', el('p', { role: 'status' }, 'The session has ended.'));
   if (ended.has(id)) return showEnd();
-  const endSession = async () => {
-    await post('end-session', { id });
+  let last; // the latest answer
+  const endSession = async state => {
+    await post('end-session', { id, state }); // refused if it holds or waits for something else by now
     ended.add(id);
     if (!end.isConnected) return announce(el('p', {}, 'The session ' + id + ' has ended.'));
     amend(name, chosen);
@@ -84,9 +91,14 @@ function detail(id) {
   ], each => each.znode);
   const chain = el('div');
   const nothing = el('p', { class: 'quiet' });
-  const end = el('button', { class: 'danger', hidden: true, onclick: () => confirmed('End this session?', 'The client loses its locks, its leadership and its ephemeral znodes at once. If it is unreachable, it may keep acting as the holder for up to its session timeout, at the same time as the next holder. Stop its process first.', 'End the session', endSession) }, 'End this session…');
+  const ask = ({ state, owned: znodes }) => confirmed('End the session ' + id + (clientName() ? ' of ' + clientName() : '') + '?', el('div', {},
+    listed('holds', znodes.filter(each => !each.waits)), listed('waits for', znodes.filter(each => each.waits)),
+    el('p', {}, 'The client loses its locks, its leadership and its ephemeral znodes at once. If it is unreachable, it may keep acting as the holder for up to its session timeout, at the same time as the next holder. Stop its process first.')),
+  'End the session', () => endSession(state));
+  const end = el('button', { class: 'danger', hidden: true, onclick: () => ask(last) }, 'End this session…');
   panel(id, 'id', nothing, owned, chain, me().writable && me().user && el('p', {}, end));
   return data => {
+    last = data;
     owned.update(data.owned ?? []);
     owned.hidden = !data.owned?.length;
     nothing.textContent = '';

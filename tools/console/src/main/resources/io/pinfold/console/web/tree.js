@@ -1,10 +1,11 @@
-import { amend, follow, get, link } from './page.js';
+import { address, amend, follow, get, link } from './page.js';
 import { count, el, label, since, table } from './dom.js';
 import { detail } from './znode.js';
 
 const name = 'tree';
 const ROW = 29; // pixels, as in the style sheet
 const BEYOND = 10; // rows above and below what is visible
+const MAX_VISIBLE = 80; // rows, as in the style sheet; the server sends up to 100
 let chosen = {};
 let from = 0;
 let visible = 30;
@@ -13,10 +14,12 @@ const child = (path, node) => (path === '/' ? '/' : path + '/') + node;
 const parts = path => path === '/' ? [] : path.slice(1).split('/');
 const steps = path => parts(path).map((part, i, all) => [part, '/' + all.slice(0, i + 1).join('/')]);
 
+addEventListener('resize', () => document.querySelector('.scroll') && amend(name, address().parameters)); // more rows may fit
+
 export default {
   name,
   title: 'Tree',
-  queries: ({ path = '/', node }) => ['children?' + new URLSearchParams({ path, from, count: Math.min(60, visible + 2 * BEYOND) }), 'znode?' + new URLSearchParams({ path: node ?? path })],
+  queries: ({ path = '/', node }) => ['children?' + new URLSearchParams({ path, from, count: Math.min(MAX_VISIBLE, visible) + 2 * BEYOND }), 'znode?' + new URLSearchParams({ path: node ?? path })],
 
   open(section) {
     const where = el('span', { class: 'path' });

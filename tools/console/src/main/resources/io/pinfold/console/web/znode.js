@@ -61,7 +61,7 @@ export function detail(path, isClosable) {
   const deletion = el('button', { class: 'danger', onclick: () => remove(path, tools).catch(failure => alert(failure.message)) }, 'Delete…');
   const tools = el('p', { class: 'bar' });
   let last; // the latest answer, which may be an error
-  let hasExisted = false;
+  let reader; // the user for whom the znode was last shown
   let review; // while the value is edited, compares the edit with the latest answer
   panel(path, isClosable && 'node', value, tools, heading, facts);
 
@@ -82,8 +82,8 @@ export function detail(path, isClosable) {
     else if (!button.isConnected) tools.prepend(button);
   };
   const receive = data => {
-    hasExisted ||= !data.error;
-    last = data.isMissing && hasExisted ? { error: GONE, isMissing: true } : data;
+    if (!data.error) reader = me().user;
+    last = data.isMissing && reader !== undefined ? { error: reader === me().user ? GONE : 'Log in again to see this znode.', isMissing: true } : data;
     draw();
   };
 
@@ -108,7 +108,7 @@ export function detail(path, isClosable) {
     const isChanged = () => !last.error && last.mzxid !== mzxid;
     const isSaved = () => isChanged() && last.isWhole && last.text === sent && sent === lines.text();
     const problem = () => {
-      if (last.isMissing) return GONE + ' Your text cannot be saved.';
+      if (last.isMissing) return last.error + (last.error === GONE ? ' Your text cannot be saved.' : ' Your text is not saved yet.');
       if (!isChanged()) return refusal || last.error || '';
       return (isUnknown ? 'The value was changed, and it is unknown whether your earlier save was applied.'
         : 'The value was changed in the meantime, so ' + (refusal ? 'nothing was saved.' : 'yours cannot be saved.')) + ' Copy your text, cancel, and edit the new value.';

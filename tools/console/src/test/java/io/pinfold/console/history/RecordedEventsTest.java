@@ -112,6 +112,27 @@ class RecordedEventsTest {
     }
 
     @Test
+    void restartedFollowerThatReplacesItsLinkToTheLeaderShowsNothing() {
+        run(1_000, leader(100, 1, 1, ELECTION));
+        run(
+                70_000,
+                leader(100, 1, 1, UNKNOWN),
+                gap(120),
+                leader(133, 1, 1, UNKNOWN),
+                gap(60_000),
+                leader(60_500, 1, 1, UNKNOWN));
+
+        assertEquals(
+                List.of(
+                        "Member 1 leads, elected after this member started",
+                        "Member 1 still leads, and this member follows it again; 500 ms without a leader"),
+                sentences(Lane.LEADER));
+        assertEquals(
+                "it led throughout, but this member had no contact with it",
+                history.events(Lane.LEADER).getFirst().detail());
+    }
+
+    @Test
     void startWithOtherSettingsNamesThemWithoutTheirValues() {
         new MemberEvents(history, 1).started(0, "1.0", "tickTime=2000\nold=1\n");
         new MemberEvents(history, 1).started(0, "1.0", "old=1\ntickTime=2000\n");
