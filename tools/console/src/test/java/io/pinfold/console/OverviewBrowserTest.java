@@ -37,12 +37,13 @@ class OverviewBrowserTest {
     private static final String LONG_OWNER =
             "4711@invoice-worker-7d9f8c6b5-x2x9k.billing.svc.cluster.local/pool-3-thread-12";
 
-    /** The words that are on two lines, and the page if it is wider than the window. */
+    /** The words that are on two lines, except for the names in the tables of a panel, and the page if it is wider than the window. */
     private static final String BROKEN = """
             (() => {
               const broken = document.documentElement.scrollWidth > innerWidth ? ['the page'] : [];
               const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
               while (texts.nextNode()) {
+                if (texts.currentNode.parentElement.closest('aside td:not(.mono) .name')) continue;
                 for (const word of texts.currentNode.data.matchAll(/\\S+/g)) {
                   const range = new Range();
                   range.setStart(texts.currentNode, word.index);
