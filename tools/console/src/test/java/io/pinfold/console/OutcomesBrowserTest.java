@@ -83,7 +83,7 @@ class OutcomesBrowserTest extends BrowserScene {
         click("Delete…");
         awaitText("dialog .alarm", "The ACL of 1 znode cannot be copied completely");
 
-        Path file = downloads.resolve(text("dialog code").split(" ")[2]);
+        Path file = downloads.resolve(text("dialog code").split(" ", -1)[2]);
         downloadAndDelete("/guarded", downloads).run();
         assertFalse(new String(Files.readAllBytes(file), UTF_8).contains(BOB.id()));
 

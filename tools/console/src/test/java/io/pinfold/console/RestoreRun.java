@@ -44,7 +44,7 @@ record RestoreRun(String error) {
 
     /** Runs a command line that begins with {@code pinfold restore FILE}, whose file is in a directory. */
     static RestoreRun of(String command, Path directory) {
-        String[] words = command.split(" ");
+        String[] words = command.split(" ", -1);
         assertEquals("pinfold restore", words[0] + " " + words[1]);
         Path file = directory.resolve(words[2]);
         LoginTest.eventually(() -> Files.exists(file));
