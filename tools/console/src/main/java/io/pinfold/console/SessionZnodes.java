@@ -12,7 +12,9 @@ import io.pinfold.queue.format.ItemPath;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.tree.Znode;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,15 +25,22 @@ final class SessionZnodes implements Scan {
     static final int MAX_ZNODES = 200;
 
     /** An ephemeral znode of the session. Immutable. */
-    record Owned(String path, long token, long sinceMillis, boolean isWaiting) {}
+    record Owned(String path, long sinceMillis, boolean isWaiting) {}
+
+    /** An ephemeral znode, with the path of the recipe in which it may wait; that is empty if it cannot wait. */
+    private record Found(String path, long token, long sinceMillis, String recipe) {}
 
     private final Viewer viewer;
     private final long session;
-    private final List<Owned> visible = new ArrayList<>();
+    private final List<Found> found = new ArrayList<>();
+    /** Each recipe is read once, because one session can have many nodes in a long queue of waiters. */
+    private final Map<String, @Nullable Recipe> recipes = new HashMap<>();
+
+    private String scanned = "";
     private int total;
     private int visited;
     private @Nullable Znode last;
-    /** Reads the recipe of the last visible znode; null if that is done. */
+    /** Reads the recipe at {@link #scanned}; null if that is done. */
     private @Nullable RecipeScan scan;
 
     SessionZnodes(Viewer viewer, long session) {
@@ -45,35 +54,36 @@ final class SessionZnodes implements Scan {
             throw new IllegalArgumentException("there is no such session, or it has ended");
         }
         if (scan != null) {
-            readRecipe(scan, view);
+            if (!scan.step(view)) {
+                recipes.put(scanned, scan.result());
+                scan = null;
+            }
             return true;
         }
         total = view.sessions().ephemeralCount(session);
         last = visited++ < MAX_ZNODES ? view.sessions().ephemeralAfter(session, last) : null;
         if (last != null && viewer.maySee(Visibility.of(last))) {
-            String path = last.path();
-            visible.add(new Owned(path, last.czxid(), last.stat().ctime(), false));
             Marker marker = Marker.of(last.name());
-            if (marker != null && marker != Marker.PERMIT) {
-                String recipe = RecipeLayout.recipeOf(new ServerTree(view), ZnodePath.parent(path));
+            String recipe = marker == null || marker == Marker.PERMIT
+                    ? ""
+                    : RecipeLayout.recipeOf(new ServerTree(view), ZnodePath.parent(last.path()));
+            found.add(new Found(last.path(), last.czxid(), last.stat().ctime(), recipe));
+            if (!recipe.isEmpty() && !recipes.containsKey(recipe)) {
+                scanned = recipe;
                 scan = new RecipeScan(view, recipe, null, System.currentTimeMillis());
             }
         }
         return last != null;
     }
 
-    private void readRecipe(RecipeScan current, EngineView view) {
-        if (!current.step(view)) {
-            Recipe recipe = current.result();
-            Owned node = visible.removeLast();
-            boolean isWaiting = recipe != null && recipe.isWaiting(node.path, node.token);
-            visible.add(new Owned(node.path, node.token, node.sinceMillis, isWaiting));
-            scan = null;
-        }
-    }
-
     List<Owned> visible() {
-        return visible;
+        return found.stream()
+                .map(node -> {
+                    Recipe recipe = recipes.get(node.recipe);
+                    boolean isWaiting = recipe != null && recipe.isWaiting(node.path, node.token);
+                    return new Owned(node.path, node.sinceMillis, isWaiting);
+                })
+                .toList();
     }
 
     /** {@return the number of all ephemeral znodes of the session} */
@@ -86,7 +96,7 @@ final class SessionZnodes implements Scan {
      * a busy consumer would differ at each look, and could never be ended.
      */
     String state() {
-        return Subtree.digest(visible.stream()
+        return Subtree.digest(visible().stream()
                 .map(node -> (node.isWaiting ? "waits " : "holds ") + subject(node.path) + '\n')
                 .distinct());
     }
