@@ -195,8 +195,10 @@ class StoredDataTest {
 
     /** The command's own {@code SettingLayersTest} reads this format. Applications must not see the list as a setting. */
     private static void assertPublishedKeys(PinfoldClient client) throws InterruptedException {
-        assertThat(Codec.TEXT.decode(client.get("/pruned/_pinfold-marks/published").data()))
-                .isEqualTo("published-keys 1\n/shared.properties\nadmins[0]\nmail/größe\n/standard input\nadmins[0]\n/\nregion\n");
+        assertThat(Codec.TEXT.decode(
+                        client.get("/pruned/_pinfold-marks/published").data()))
+                .isEqualTo(
+                        "published-keys 1\n/shared.properties\nadmins[0]\nmail/größe\n/standard input\nadmins[0]\n/\nregion\n");
         try (ConfigTree config = ConfigTree.at(client, "/pruned")) {
             config.awaitReady(TIMEOUT);
             assertThat(config.snapshot().keys()).containsExactly("", "admins[0]", "mail", "mail/größe", "region");

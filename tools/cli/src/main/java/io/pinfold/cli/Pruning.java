@@ -43,7 +43,8 @@ record Pruning(@Nullable Node storedList, List<Removal> removals) {
      *
      * @throws IOException if the root has keys of others, or a file has lost too many
      */
-    static Pruning read(PinfoldClient client, SettingChanges changes, KeyReads reads) throws IOException, InterruptedException {
+    static Pruning read(PinfoldClient client, SettingChanges changes, KeyReads reads)
+            throws IOException, InterruptedException {
         String path = changes.pathOf(PublishedKeys.KEY);
         Node list = Waiting.forever(reads.take(path)).orElse(null);
         PublishedKeys last = list == null
