@@ -10,6 +10,7 @@ import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
+import io.pinfold.internal.Internals;
 import io.pinfold.internal.GrantFuture;
 import io.pinfold.internal.core.OpeningSession;
 import io.pinfold.mistakes.MistakeLog;
@@ -374,11 +375,12 @@ public final class PendingAcquire<T> {
             Blocking.get(CompletableFuture.anyOf(outcome, queued), timeoutNanos);
         } catch (TimeoutException e) {
             PinfoldException why = refusal;
-            LOG.warn(
-                    "acquire-unanswered path={} waited-ms={} reason={}; still trying",
+            Internals.of(runtime).throttle("acquire-unanswered").log((suppressed, _) -> LOG.warn(
+                    "acquire-unanswered path={} waited-ms={} suppressed={} reason={}; still trying",
                     path,
                     Duration.ofNanos(timeoutNanos).toMillis(),
-                    why == null ? "no server has answered yet" : why.getMessage());
+                    suppressed,
+                    why == null ? "no server has answered yet" : why.getMessage()));
         }
     }
 

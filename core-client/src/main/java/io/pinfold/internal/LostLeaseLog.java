@@ -7,18 +7,14 @@ import io.pinfold.internal.core.Namespace;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs why the leases of one client are lost, at a limited rate, because they are usually all lost at once. Thread-safe. */
+/** Logs why the leases of one client are lost, at a limited rate, because they are usually all lost at once. Stateless. */
 public final class LostLeaseLog {
     /** The reason if a lease has a time limit of its own. */
     public static final String HELD_TOO_LONG = "it was held for longer than its time limit";
 
     private static final Logger LOG = LoggerFactory.getLogger(PinfoldClient.class);
 
-    private final LogThrottle throttle;
-
-    private LostLeaseLog(ClientRuntime runtime) {
-        this.throttle = new LogThrottle(runtime::nanoTime);
-    }
+    private LostLeaseLog() {}
 
     /**
      * Logs the loss of a lease.
@@ -29,10 +25,7 @@ public final class LostLeaseLog {
      * @param reason the reason, as the end of a sentence
      */
     public static void report(ClientRuntime runtime, String path, long fencingToken, String reason) {
-        LogThrottle throttle = runtime.shared(Namespace.class, Namespace::new)
-                .clientWide(LostLeaseLog.class, () -> new LostLeaseLog(runtime))
-                .throttle;
-        throttle.log((suppressed, isLast) -> LOG.warn(
+        Internals.of(runtime).throttle("lease-lost").log((suppressed, isLast) -> LOG.warn(
                 "lease-lost path={} token={} suppressed={} reason={}{}",
                 path,
                 fencingToken,

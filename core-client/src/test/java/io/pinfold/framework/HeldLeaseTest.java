@@ -440,7 +440,7 @@ class HeldLeaseTest {
     }
 
     @Test
-    void lossIsReportedOnTheCallbackExecutor() {
+    void stagesOfALossDoNotRunInTheThreadThatNoticesIt() {
         session.state = SessionState.EXPIRED;
 
         lease.state();

@@ -3,6 +3,7 @@ package io.pinfold.framework;
 import io.pinfold.client.Blocking;
 import io.pinfold.client.ClientObserver;
 import io.pinfold.client.ClientRuntime;
+import io.pinfold.internal.core.LogThrottle;
 import io.pinfold.internal.core.RuntimeInternals;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -58,6 +59,11 @@ final class VirtualTime implements ClientRuntime, RuntimeInternals {
     @Override
     public Executor noticeExecutor() {
         return tasks::add;
+    }
+
+    @Override
+    public LogThrottle throttle(String event) {
+        return new LogThrottle(this::nanoTime);
     }
 
     @Override

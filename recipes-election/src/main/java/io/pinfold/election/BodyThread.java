@@ -141,7 +141,6 @@ final class BodyThread {
             try {
                 body.lead(term.leadership());
             } catch (InterruptedException e) {
-                interruptedByOthers.set(Thread.interrupted()); // a second interrupt
                 Thread.currentThread().interrupt();
             } finally {
                 if (Thread.interrupted() && !term.work().wasInterrupted()) {

@@ -57,6 +57,48 @@ class LeaderCodeFailsTest extends ElectionScene {
     }
 
     @Test
+    void candidateCampaignsAgainAfterABodyThatRestoresAndThrowsItsInterrupt() throws Exception {
+        AtomicInteger terms = new AtomicInteger();
+        LeaderElection election = candidate(client, "a").build();
+        CompletableFuture<Void> ended = run(election, leadership -> {
+            terms.incrementAndGet();
+            try {
+                new CountDownLatch(1).await();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw e;
+            }
+        });
+        await().until(() -> terms.get() == 1);
+
+        election.resign();
+
+        await().failFast(ended::isDone).until(() -> terms.get() == 2);
+        election.close();
+        ended.get(60, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void bodyThatClosesItsLeadershipIsNotInterrupted() throws Exception {
+        AtomicInteger terms = new AtomicInteger();
+        AtomicBoolean interrupted = new AtomicBoolean();
+        LeaderElection election = candidate(client, "a").build();
+
+        CompletableFuture<Void> ended = run(election, leadership -> {
+            CompletableFuture<Void> announced = leadership.ended().thenRun(() -> {});
+            leadership.close();
+            announced.join();
+            interrupted.compareAndSet(false, Thread.interrupted());
+            if (terms.incrementAndGet() == 200) {
+                election.close();
+            }
+        });
+
+        ended.get(60, TimeUnit.SECONDS);
+        assertFalse(interrupted.get());
+    }
+
+    @Test
     void candidateCampaignsAgainAfterAnyExceptionOfItsTask() throws Exception {
         AtomicInteger terms = new AtomicInteger();
         LeaderElection election = candidate(client, "a").build();

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** A real client environment whose clock can skip ahead, as if the process had been paused. */
 final class PausableEnvironment implements ClientEnvironment {
     private final ClientEnvironment real = new NettyEnvironment(null);
+    private final CallbackGate callbacks = new CallbackGate(real.callbacks());
     private final AtomicLong skippedNanos = new AtomicLong();
     private final AtomicLong wallOffsetMillis = new AtomicLong();
     private final Map<Object, Runnable> timers = new ConcurrentHashMap<>();
@@ -87,8 +88,13 @@ final class PausableEnvironment implements ClientEnvironment {
     }
 
     @Override
-    public Executor callbacks() {
-        return real.callbacks();
+    public CallbackGate callbacks() {
+        return callbacks;
+    }
+
+    @Override
+    public Executor workers() {
+        return real.workers();
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.pinfold.internal.core;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
-/** The timers and threads of a client that do not wait for its callback executor. Every {@code ClientRuntime} must have them. */
+/** What recipes need of every {@code ClientRuntime} besides its public methods. Thread-safe. */
 public interface RuntimeInternals {
     /**
      * Runs a task on the event loop after a delay. A blocking call that only a timer can end needs this, because its caller may be the
@@ -20,4 +20,11 @@ public interface RuntimeInternals {
 
     /** {@return the executor for the application's code that learns of the end of a lease} */
     Executor noticeExecutor();
+
+    /**
+     * {@return the client's one throttle of a log event} An outage concerns all its leases, waiters and calls at once.
+     *
+     * @param event the name of the event
+     */
+    LogThrottle throttle(String event);
 }

@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  * code instead of waiting. Code that uses an interruptible channel, such as a {@code FileChannel}, takes the place of the
  * selector; later interrupts go unnoticed.
  *
+ * <p>Two simpler designs fail. Clearing every interrupt after a loss also clears the application's own, and the loss is its commonest
+ * cause: {@code revoked} calls {@code shutdownNow()}, and the workers then survive beside the next leader. A separate thread for each term
+ * breaks bodies that need their caller's monitor or transaction.
+ *
  * <p>Thread-safe.
  */
 public final class InterruptOrigin extends AbstractSelector {

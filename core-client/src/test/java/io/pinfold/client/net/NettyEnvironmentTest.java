@@ -171,6 +171,22 @@ class NettyEnvironmentTest {
         }
     }
 
+    /** A backlog of callbacks must not keep the client from reconnecting. */
+    @Test
+    void hostNamesAreResolvedOnThreadsThatRunNoCallbacks() throws IOException, InterruptedException {
+        NettyEnvironment named = new NettyEnvironment(null, null, name -> {
+            news.add(Thread.currentThread().getName().replaceAll("-[0-9-]*$", ""));
+            return List.of(InetAddress.getLoopbackAddress());
+        });
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            named.execute(() -> named.connect("zk", server.getLocalPort(), listener));
+
+            assertEquals("pinfold-client-lookup", nextNews());
+        } finally {
+            named.close();
+        }
+    }
+
     @Test
     void deadFirstAddressDoesNotHideTheOthers() throws IOException, InterruptedException {
         NettyEnvironment several = new NettyEnvironment(
