@@ -44,7 +44,8 @@ module io.pinfold.client {
             io.pinfold.election,
             io.pinfold.groups,
             io.pinfold.locks,
-            io.pinfold.queue;
+            io.pinfold.queue,
+            io.pinfold.watchdog;
     exports io.pinfold.internal.core to
             io.pinfold.config,
             io.pinfold.election,

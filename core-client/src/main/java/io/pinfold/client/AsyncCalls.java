@@ -16,8 +16,7 @@ import io.pinfold.WatcherType;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.PendingCall.Decoder;
 import io.pinfold.client.session.WatchRequest;
-import io.pinfold.internal.core.IdentityCheckingCalls;
-import io.pinfold.internal.core.PartialListingCalls;
+import io.pinfold.internal.core.CallInternals;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.MalformedFrameException;
 import io.pinfold.wire.MultiReplyCodec;
@@ -51,7 +50,7 @@ record AsyncCalls(
         @Nullable LiveSession owner,
         CallbackExecutor completions,
         CallbackExecutor events)
-        implements AsyncClient, IdentityCheckingCalls, PartialListingCalls {
+        implements AsyncClient, CallInternals {
     /** Servers store the TTL in five bytes. */
     private static final Duration LONGEST_TTL = Duration.ofMillis((1L << 40) - 1);
 

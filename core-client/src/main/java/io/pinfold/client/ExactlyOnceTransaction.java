@@ -11,7 +11,7 @@ import io.pinfold.Stat;
 import io.pinfold.TransactionFailedException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.session.Call.Loss;
-import io.pinfold.internal.core.IdentityCheckingCalls;
+import io.pinfold.internal.core.CallInternals;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -37,7 +37,7 @@ final class ExactlyOnceTransaction extends CompoundCall<Optional<List<OpResult>>
     private final int size;
 
     private final List<Op> ops;
-    /** See {@link IdentityCheckingCalls}. */
+    /** See {@link CallInternals}. */
     private final Map<String, Stat> expected;
 
     private int directoryRounds;
@@ -94,7 +94,7 @@ final class ExactlyOnceTransaction extends CompoundCall<Optional<List<OpResult>>
             if (stat != null) {
                 first = first.thenCombine(
                         find(ops.get(i).path(), CreateMode.PERSISTENT),
-                        (earlier, found) -> found != null && IdentityCheckingCalls.isSameZnode(stat, found.stat())
+                        (earlier, found) -> found != null && CallInternals.isSameZnode(stat, found.stat())
                                 ? earlier
                                 : Math.min(earlier, index));
             }

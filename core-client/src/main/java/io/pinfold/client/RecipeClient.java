@@ -3,8 +3,8 @@ package io.pinfold.client;
 import java.util.concurrent.Executor;
 
 /**
- * The part of a client that recipes use: an implementation of these five methods runs every recipe. Implemented by
- * {@link PinfoldClient} and by simulations. Thread-safe.
+ * The part of a {@link PinfoldClient} that recipes use. Another implementation must return the session, the runtime and the calls of such a
+ * client, because the protections of recipes depend on their internals. Thread-safe.
  */
 public interface RecipeClient {
     /**

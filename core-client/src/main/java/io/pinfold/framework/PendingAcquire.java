@@ -12,7 +12,6 @@ import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.internal.Internals;
 import io.pinfold.internal.GrantFuture;
-import io.pinfold.internal.core.OpeningSession;
 import io.pinfold.mistakes.MistakeLog;
 import java.time.Duration;
 import java.util.Optional;
@@ -365,7 +364,7 @@ public final class PendingAcquire<T> {
         SessionState state = session.state();
         return state == SessionState.CONNECTED
                 || state == SessionState.READ_ONLY
-                || (awaitsFirstSession && session instanceof OpeningSession first && first.isOpening());
+                || (awaitsFirstSession && Internals.of(session).isOpening());
     }
 
     /** A thread that waits without a timeout hangs while all servers are down; this log line explains it. */

@@ -1,11 +1,12 @@
 package io.pinfold.framework;
 
-import static io.pinfold.internal.core.PartialListingCalls.YOUNGEST;
+import static io.pinfold.internal.core.CallInternals.YOUNGEST;
 
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.Children;
 import io.pinfold.client.RecipeClient;
-import io.pinfold.internal.core.PartialListingCalls;
+import io.pinfold.internal.Internals;
+import io.pinfold.internal.core.CallInternals;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -79,7 +80,7 @@ final class SharedListings {
     /**
      * {@return like {@link #list}, but perhaps only a window}
      *
-     * @param last the child at which the window ends, or {@link PartialListingCalls#YOUNGEST}
+     * @param last the child at which the window ends, or {@link CallInternals#YOUNGEST}
      */
     CompletableFuture<PlaceListing> listUpTo(String directory, String last) {
         return listUpTo(directory, last, WINDOW);
@@ -125,11 +126,8 @@ final class SharedListings {
         }
     }
 
-    /** A client that an application has wrapped offers only full listings. */
     private CompletableFuture<Children> listWindow(String directory, String last, int limit) {
-        return async instanceof PartialListingCalls partial
-                ? partial.childrenUpTo(directory, last, limit, (names, stat) -> new Children(directory, names, stat))
-                : async.children(directory, null);
+        return Internals.of(async).childrenUpTo(directory, last, limit, (names, stat) -> new Children(directory, names, stat));
     }
 
     private void sendNext(String directory, boolean wasPartial) {

@@ -12,7 +12,7 @@ import io.pinfold.client.Children;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.Node;
 import io.pinfold.internal.Attempts;
-import io.pinfold.internal.core.IdentityCheckingCalls;
+import io.pinfold.internal.core.CallInternals;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -451,7 +451,7 @@ final class TreeSynchronizer {
 
     /** Equal zxids are not enough: after a server was set up with empty data, they start again. */
     static boolean isSame(Stat one, Stat other) {
-        return IdentityCheckingCalls.isSameZnode(one, other)
+        return CallInternals.isSameZnode(one, other)
                 && one.mzxid() == other.mzxid()
                 && one.mtime() == other.mtime()
                 && one.version() == other.version();

@@ -3,7 +3,6 @@ package io.pinfold.internal;
 import io.pinfold.ClientClosedException;
 import io.pinfold.PinfoldException;
 import io.pinfold.client.Session;
-import io.pinfold.internal.core.StoppedSession;
 import java.util.Optional;
 
 /** Tells the caller of a recipe that its client is closed. Stateless. */
@@ -28,8 +27,6 @@ public final class ClosedClient {
      * @param message the message if the application has closed the recipe or the client
      */
     public static PinfoldException failure(Session session, String path, String message) {
-        Optional<PinfoldException> stopped =
-                session instanceof StoppedSession known ? known.stopFailure(path) : Optional.empty();
-        return stopped.orElseGet(() -> new ClientClosedException(path, message));
+        return Internals.of(session).stopFailure(path).orElseGet(() -> new ClientClosedException(path, message));
     }
 }

@@ -6,7 +6,7 @@ import io.pinfold.Op;
 import io.pinfold.OpResult;
 import io.pinfold.Stat;
 import io.pinfold.client.AsyncClient;
-import io.pinfold.internal.core.IdentityCheckingCalls;
+import io.pinfold.internal.core.CallInternals;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,10 +18,10 @@ public final class ConditionalWrite {
     private ConditionalWrite() {}
 
     /**
-     * Runs a transaction like {@link IdentityCheckingCalls#multiOnce}. If the client cannot create the marker, it sends
+     * Runs a transaction like {@link CallInternals#multiOnce}. If the client cannot create the marker, it sends
      * the transaction a single time without one, and a lost reply leads to {@link io.pinfold.OutcomeUnknownException}.
      *
-     * @param async makes the calls; an implementation other than Pinfold's compares only versions
+     * @param async makes the calls
      * @param ops the operations
      * @param markers the directory for the marker
      * @param expected the metadata that the caller has read, by the path of an operation
@@ -29,9 +29,7 @@ public final class ConditionalWrite {
      */
     public static CompletableFuture<Optional<List<OpResult>>> once(
             AsyncClient async, List<Op> ops, String markers, Map<String, Stat> expected) {
-        CompletableFuture<Optional<List<OpResult>>> marked = async instanceof IdentityCheckingCalls checking
-                ? checking.multiOnce(ops, markers, expected)
-                : async.multiOnce(ops, markers);
+        CompletableFuture<Optional<List<OpResult>>> marked = Internals.of(async).multiOnce(ops, markers, expected);
         return marked.exceptionallyCompose(failure -> {
             // A refusal of the transaction itself is a TransactionFailedException.
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;

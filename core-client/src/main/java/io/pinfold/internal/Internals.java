@@ -1,7 +1,11 @@
 package io.pinfold.internal;
 
+import io.pinfold.client.AsyncClient;
 import io.pinfold.client.ClientRuntime;
+import io.pinfold.client.Session;
+import io.pinfold.internal.core.CallInternals;
 import io.pinfold.internal.core.RuntimeInternals;
+import io.pinfold.internal.core.SessionInternals;
 
 /**
  * Gives recipes the parts of a client that its public interfaces do not show. Protections depend on these parts, so a client without
@@ -17,6 +21,24 @@ public final class Internals {
      */
     public static RuntimeInternals of(ClientRuntime runtime) {
         return require(RuntimeInternals.class, runtime);
+    }
+
+    /**
+     * {@return the internal side of a session}
+     *
+     * @param session belongs to a client
+     */
+    public static SessionInternals of(Session session) {
+        return require(SessionInternals.class, session);
+    }
+
+    /**
+     * {@return the internal side of a client's calls}
+     *
+     * @param calls belong to a client
+     */
+    public static CallInternals of(AsyncClient calls) {
+        return require(CallInternals.class, calls);
     }
 
     private static <T> T require(Class<T> type, Object part) {

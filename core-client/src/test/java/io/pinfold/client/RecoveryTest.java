@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.internal.ClosedClient;
-import io.pinfold.internal.core.ClockStepSource;
+import io.pinfold.internal.core.SessionInternals;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -41,7 +41,7 @@ class RecoveryTest {
     @Test
     void leasesAreWokenOnlyWhenTheirTimeIsOver() {
         AtomicInteger wakeUps = new AtomicInteger();
-        ((ClockStepSource) client.core.currentSession()).addClockStepListener(wakeUps::incrementAndGet);
+        ((SessionInternals) client.core.currentSession()).addClockStepListener(wakeUps::incrementAndGet);
         superviseFor(2);
         assertEquals(0, wakeUps.get());
 

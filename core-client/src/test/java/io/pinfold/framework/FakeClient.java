@@ -24,7 +24,7 @@ import io.pinfold.client.SessionListener;
 import io.pinfold.client.SessionState;
 import io.pinfold.client.Subscription;
 import io.pinfold.client.Watcher;
-import io.pinfold.internal.core.PartialListingCalls;
+import io.pinfold.internal.core.CallInternals;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client whose calls wait until the test answers them from an in-memory tree, or fails them. Confined to one thread.
  */
-final class FakeClient implements RecipeClient, AsyncClient, PartialListingCalls {
+final class FakeClient implements RecipeClient, AsyncClient, CallInternals {
     /** A call without an answer yet. */
     private record Pending(String what, CompletableFuture<?> future, Runnable answer) {}
 
@@ -223,6 +223,11 @@ final class FakeClient implements RecipeClient, AsyncClient, PartialListingCalls
             List<String> names = listsPartially ? all.subList(Math.max(0, end - limit), end) : all;
             return result.apply(names, new Stat(1, 1, 0, 0, 0, 0, 0, 0, 0, all.size(), 1));
         });
+    }
+
+    @Override
+    public CompletableFuture<Optional<List<OpResult>>> multiOnce(List<Op> ops, String markers, Map<String, Stat> expected) {
+        throw new UnsupportedOperationException();
     }
 
     @Override

@@ -1,15 +1,16 @@
 package io.pinfold.framework;
 
+import io.pinfold.PinfoldException;
 import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
-import io.pinfold.internal.core.ClockStepSource;
-import io.pinfold.internal.core.ProvableSession;
+import io.pinfold.internal.core.SessionInternals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** A session that the test keeps alive. Confined to one thread. */
-final class FakeSession implements Session, ClockStepSource, ProvableSession {
+final class FakeSession implements Session, SessionInternals {
     static final Duration LIFE = Duration.ofSeconds(9);
 
     private final VirtualTime time;
@@ -34,6 +35,26 @@ final class FakeSession implements Session, ClockStepSource, ProvableSession {
     @Override
     public boolean prepareLease() {
         return !lacksProof;
+    }
+
+    @Override
+    public boolean isOpening() {
+        return false;
+    }
+
+    @Override
+    public String withPause(String reason) {
+        return reason;
+    }
+
+    @Override
+    public Optional<PinfoldException> stopFailure(String path) {
+        return Optional.empty();
+    }
+
+    @Override
+    public byte[] passwordForClosing() {
+        throw new UnsupportedOperationException();
     }
 
     /** Simulates an answer of the server at this moment. */

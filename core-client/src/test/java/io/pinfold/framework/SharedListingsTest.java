@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.ConnectionLostException;
 import io.pinfold.ZnodePath;
-import io.pinfold.internal.core.PartialListingCalls;
+import io.pinfold.internal.core.CallInternals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -114,7 +114,7 @@ class SharedListingsTest {
         client.listsPartially = true;
         List<String> queue = queue(100);
         List<CompletableFuture<PlaceListing>> answers = IntStream.range(0, 21)
-                .mapToObj(i -> listings.listUpTo("/q", PartialListingCalls.YOUNGEST))
+                .mapToObj(i -> listings.listUpTo("/q", CallInternals.YOUNGEST))
                 .toList();
 
         client.answerAll();

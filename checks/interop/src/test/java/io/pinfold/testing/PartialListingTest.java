@@ -1,6 +1,6 @@
 package io.pinfold.testing;
 
-import static io.pinfold.internal.core.PartialListingCalls.YOUNGEST;
+import static io.pinfold.internal.core.CallInternals.YOUNGEST;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.Op;
 import io.pinfold.client.Children;
 import io.pinfold.client.PinfoldClient;
-import io.pinfold.internal.core.PartialListingCalls;
+import io.pinfold.internal.core.CallInternals;
 import io.pinfold.locks.DistributedLock;
 import io.pinfold.server.Migration;
 import io.pinfold.server.PinfoldServer;
@@ -199,7 +199,7 @@ class PartialListingTest {
     }
 
     private static Children list(PinfoldClient client, String parent, String last, int limit) {
-        return ((PartialListingCalls) client.async())
+        return ((CallInternals) client.async())
                 .childrenUpTo(parent, last, limit, (names, stat) -> new Children(parent, names, stat))
                 .join();
     }

@@ -177,7 +177,7 @@ class QueueGrowthTest {
     private static <T> T override(Class<T> type, T real, String getter, Supplier<?> value) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),
-                new Class<?>[] {type},
+                real.getClass().getInterfaces(),
                 (proxy, method, arguments) ->
                         method.getName().equals(getter) ? value.get() : method.invoke(real, arguments)));
     }
