@@ -29,6 +29,10 @@
     </dependency>
     <dependency>
       <groupId>io.pinfold</groupId>
+      <artifactId>pinfold-core-migration</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.pinfold</groupId>
       <artifactId>pinfold-shell</artifactId>
     </dependency>
     <dependency>

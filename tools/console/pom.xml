@@ -25,6 +25,11 @@
     </dependency>
     <dependency>
       <groupId>io.pinfold</groupId>
+      <artifactId>pinfold-core-migration</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.pinfold</groupId>
       <artifactId>pinfold-recipes-locks</artifactId>
     </dependency>
     <dependency>

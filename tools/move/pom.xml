@@ -32,6 +32,10 @@
       <artifactId>pinfold-core-server</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.pinfold</groupId>
+      <artifactId>pinfold-core-migration</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

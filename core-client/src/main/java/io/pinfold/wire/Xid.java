@@ -7,9 +7,8 @@ public final class Xid {
     /** A ping or its reply. */
     public static final int PING = -2;
     /**
-     * The empty transaction that confirms a heartbeat of a session with a {@link ZooKeeperPassword}, or its reply; clients
-     * of 2.0.0 send a {@code sync} instead. ZooKeeper commits it like any other transaction. Pinfold's server treats it as
-     * a ping, unless it follows ZooKeeper.
+     * The empty transaction that confirms a heartbeat of a session with a {@link ZooKeeperPassword}, or its reply.
+     * ZooKeeper commits it like any other transaction. Pinfold's server treats it as a ping, unless it follows ZooKeeper.
      */
     public static final int PING_SYNC = -3;
     /**

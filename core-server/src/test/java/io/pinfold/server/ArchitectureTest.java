@@ -95,12 +95,10 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyTheFacadeOfTheServerNamesClassesOfTheMigration() {
+    void serverNamesNoClassOfTheMigration() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages("..learner", "..migration")
-                .and()
-                .doNotBelongToAnyOf(Migration.class)
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("..learner", "..migration")

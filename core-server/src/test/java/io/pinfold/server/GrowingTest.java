@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.server.migration.DirectoryConverter;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -168,10 +169,10 @@ class GrowingTest {
         assertTrue(alone.awaitServing(PATIENCE));
         alone.close();
         Path exported = dir.resolve("exported");
-        Migration.exportFrom(dir.resolve("member-1"), exported);
+        DirectoryConverter.exportFrom(dir.resolve("member-1"), exported, bytes -> written -> {});
         List<MemberAddress> members = members(3);
         dir = dir.resolve("imported");
-        Migration.importInto(exported, exported, members, dir, bytes -> {});
+        DirectoryConverter.importInto(exported, exported, members.stream().map(ServerConfigMapper::member).toList(), dir, false, bytes -> {});
 
         PinfoldServer first = start(1, members);
         start(2, members);

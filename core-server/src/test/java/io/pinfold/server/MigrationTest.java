@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.CreateMode;
+import io.pinfold.server.migration.DirectoryConverter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,15 +32,15 @@ class MigrationTest {
             assertEquals(0, client.create("/a", CreateMode.PERSISTENT));
         }
         theirs = dir.resolve("theirs");
-        Migration.exportFrom(ours, theirs);
+        DirectoryConverter.exportFrom(ours, theirs, bytes -> written -> {});
     }
 
     @Test
     @Tag("slow")
     void noServerStartsWithWhatAnUnfinishedImportLeft() throws IOException {
         Path target = dir.resolve("new");
-        Migration.importInto(theirs, theirs, List.of(), target.resolve("member-2"), read -> {});
-        assertThrows(IOException.class, () -> Migration.importInto(theirs, theirs, MEMBERS, target, read -> {}));
+        DirectoryConverter.importInto(theirs, theirs, List.of(), target.resolve("member-2"), false, read -> {});
+        assertThrows(IOException.class, () -> DirectoryConverter.importInto(theirs, theirs, MEMBERS.stream().map(ServerConfigMapper::member).toList(), target, false, read -> {}));
 
         ServerConfig config = ServerConfig.standalone().withDataDir(target.resolve("member-1"));
         ConfigException e = assertThrows(

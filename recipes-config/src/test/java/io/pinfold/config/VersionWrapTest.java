@@ -9,9 +9,9 @@ import io.pinfold.Acl;
 import io.pinfold.BadVersionException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
-import io.pinfold.server.Migration;
 import io.pinfold.server.PinfoldServer;
 import io.pinfold.server.ServerConfig;
+import io.pinfold.server.migration.DirectoryConverter;
 import io.pinfold.server.migration.SnapshotFile;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.ZnodeState;
@@ -54,7 +54,7 @@ class VersionWrapTest {
 
     @Test
     void recipesLoseNoUpdateOnPinfold() throws IOException {
-        Migration.importInto(dir.resolve("old"), dir.resolve("old"), List.of(), dir.resolve("new"), true, bytes -> {});
+        DirectoryConverter.importInto(dir.resolve("old"), dir.resolve("old"), List.of(), dir.resolve("new"), true, bytes -> {});
         ServerConfig config = ServerConfig.standalone().withClientPort(0).withDataDir(dir.resolve("new"));
         try (PinfoldServer server = PinfoldServer.start(config);
                 PinfoldClient client = PinfoldClient.connect(server.connectString());

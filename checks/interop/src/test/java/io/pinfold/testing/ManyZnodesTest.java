@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.pinfold.server.Migration;
+import io.pinfold.server.migration.DirectoryConverter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,11 +73,10 @@ class ManyZnodesTest {
             theirs.kill();
             owner.close(0);
         }
-        Migration.Result result = Migration.importInto(
-                dir.resolve("theirs"), dir.resolve("theirs"), List.of(), dir.resolve("ours"), read -> {});
+        DirectoryConverter.Result result = DirectoryConverter.importInto(dir.resolve("theirs"), dir.resolve("theirs"), List.of(), dir.resolve("ours"), false, read -> {});
         tell(reporter, "imported: " + result);
         assertTrue(result.digests() > 0, "no digest was compared");
-        Migration.exportFrom(dir.resolve("ours"), dir.resolve("back"));
+        DirectoryConverter.exportFrom(dir.resolve("ours"), dir.resolve("back"), bytes -> written -> {});
         tell(reporter, "exported");
         try (ApacheZooKeeper back = server(dir.resolve("back"));
                 ZooKeeper client = connect(back)) {

@@ -10,9 +10,9 @@ import io.pinfold.client.Children;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.internal.core.CallInternals;
 import io.pinfold.locks.DistributedLock;
-import io.pinfold.server.Migration;
 import io.pinfold.server.PinfoldServer;
 import io.pinfold.server.ServerConfig;
+import io.pinfold.server.migration.DirectoryConverter;
 import io.pinfold.testing.scene.LockQueue;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,7 +85,7 @@ class PartialListingTest {
                 .start()) {
             assertOrderSurvives(old.connectString(), () -> {
                 old.kill();
-                Migration.importInto(old.dataDirectory(), old.dataDirectory(), List.of(), dir, bytes -> {});
+                DirectoryConverter.importInto(old.dataDirectory(), old.dataDirectory(), List.of(), dir, false, bytes -> {});
                 servers.add(
                         PinfoldServer.start(config(old.port()).withDataDir(dir).withZooKeeperPasswords(true)));
             });

@@ -10,9 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.backup.BackupCommands;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.server.ConfigException;
-import io.pinfold.server.Migration;
 import io.pinfold.server.PinfoldServer;
 import io.pinfold.server.ServerConfig;
+import io.pinfold.server.migration.DirectoryConverter;
 import io.pinfold.shell.Connector;
 import io.pinfold.testing.EdgeTree.Shape;
 import java.io.IOException;
@@ -160,8 +160,8 @@ class RoundTripTest {
         close();
         Path exported = dir.resolve("exported");
 
-        Migration.exportFrom(dir.resolve("original"), exported);
-        Migration.importInto(exported, exported, List.of(), dir.resolve("copy"), bytes -> {});
+        DirectoryConverter.exportFrom(dir.resolve("original"), exported, bytes -> written -> {});
+        DirectoryConverter.importInto(exported, exported, List.of(), dir.resolve("copy"), false, bytes -> {});
 
         assertCopy(original, start("copy", shape.limit()));
     }
@@ -201,7 +201,7 @@ class RoundTripTest {
 
     private ApacheEnsemble zooKeeperWithOriginal(Shape shape) throws IOException {
         for (int id = 1; id <= 3; id++) {
-            Migration.exportFrom(dir.resolve("original"), dir.resolve("zookeeper-" + id));
+            DirectoryConverter.exportFrom(dir.resolve("original"), dir.resolve("zookeeper-" + id), bytes -> written -> {});
         }
         List<String> jvm = List.of(
                 "-Xmx512m",

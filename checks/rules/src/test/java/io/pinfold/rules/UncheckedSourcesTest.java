@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** The list of files that Error Prone and NullAway skip can only shrink. */
 class UncheckedSourcesTest {
     /** An upper bound would let each removed file make room for a new one. */
-    private static final int FILES = 1558;
+    private static final int FILES = 1557;
 
     /** A pattern would exempt new files, and so would the name of a deleted file when it is used again. */
     @Test

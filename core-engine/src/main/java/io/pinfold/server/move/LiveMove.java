@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #recover}, {@link #membership}, {@link #attach} and {@link #start} in this order while it starts. The default methods are those
  * of a server that moves nothing.
  *
- * <p>A server loads the code of {@code core-migration} through this service, and only while it is migrating.
+ * <p>A server loads the code of {@code pinfold-core-migration} through this service, and only while it is migrating.
  */
 public interface LiveMove {
     /** The part of a server that moves nothing. */

@@ -38,13 +38,8 @@ class SlowWritesTest {
         }
     }
 
-    static List<Request> confirmations() {
-        return List.of(new Request.Multi(List.of()), new Request.Sync("/"));
-    }
-
-    @ParameterizedTest
-    @MethodSource("confirmations")
-    void requestThatConfirmsAPingIsAnsweredWhileTheDiskStalls(Request confirmation) {
+    @Test
+    void requestThatConfirmsAPingIsAnsweredWhileTheDiskStalls() {
         EngineHarness harness = withLimitOfRequests(8);
         EngineHarness.Client holder = harness.session();
         writeUntilPaused(harness.session());
@@ -52,7 +47,7 @@ class SlowWritesTest {
         harness.turn();
 
         holder.send(Xid.PING, new Request.Ping());
-        holder.send(Xid.PING_SYNC, confirmation);
+        holder.send(Xid.PING_SYNC, new Request.Multi(List.of()));
         harness.turn();
 
         assertEquals(List.of(Xid.PING + " 0", Xid.PING_SYNC + " 0"), holder.received());

@@ -45,7 +45,7 @@ sealed interface PeerHandshakeFrame {
         @Override
         public void write(JuteWriter out) {
             writeHead(out, from, to, state);
-            out.writeBool(true); // 2.0.0 skips five constant flags, so they have to be there
+            out.writeBool(true); // 3.0.0 skips five constant flags, so they have to be there
             out.writeLong(process);
             out.writeLong(ageNanos);
             out.writeString(state.clients().plain());

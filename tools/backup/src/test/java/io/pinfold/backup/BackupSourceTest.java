@@ -9,8 +9,9 @@ import io.pinfold.client.PinfoldClient;
 import io.pinfold.evidence.Checklist;
 import io.pinfold.evidence.Verdict;
 import io.pinfold.server.MemberAddress;
-import io.pinfold.server.Migration;
 import io.pinfold.server.ServerConfig;
+import io.pinfold.server.consensus.ClusterMember;
+import io.pinfold.server.migration.DirectoryConverter;
 import io.pinfold.server.storage.FileDisk;
 import io.pinfold.server.storage.ReadOnlyStorage;
 import io.pinfold.server.storage.Storage;
@@ -112,11 +113,11 @@ class BackupSourceTest extends BackupScene {
     private Path memberOfThree() throws IOException {
         server.close();
         Path theirs = directory.resolve("theirs");
-        Migration.exportFrom(data(), theirs);
+        DirectoryConverter.exportFrom(data(), theirs, bytes -> written -> {});
         Path config = Files.writeString(
                 directory.resolve("zoo.cfg"),
                 "server.1=one:2888:3888\nserver.2=two:2888:3888\nserver.3=three:2888:3888\n");
-        Migration.importInto(theirs, theirs, MemberAddress.readAll(config), directory, bytes -> {});
+        DirectoryConverter.importInto(theirs, theirs, MemberAddress.readAll(config).stream().map(at -> new ClusterMember(at.id(), 0, false, at.host(), at.peerPort(), at.electionPort(), at.clients())).toList(), directory, false, bytes -> {});
         return directory.resolve("member-1");
     }
 

@@ -1,7 +1,7 @@
 package io.pinfold.cli;
 
 import io.pinfold.evidence.Verdict;
-import io.pinfold.server.Migration;
+import io.pinfold.server.migration.DirectoryConverter;
 import io.pinfold.server.storage.LostLog;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -75,7 +75,7 @@ final class ExportCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         long begun = System.nanoTime();
         List<ByteMeter> meters = new ArrayList<>();
-        Migration.Result result = Migration.exportFrom(data, to, bytes -> {
+        DirectoryConverter.Result result = DirectoryConverter.exportFrom(data, to, bytes -> {
             meters.add(new ByteMeter(out, bytes, Boolean.getBoolean("pinfold.terminal")));
             return meters.get(0);
         });

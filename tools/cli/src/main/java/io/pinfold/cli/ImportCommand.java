@@ -4,7 +4,10 @@ import io.pinfold.evidence.Verdict;
 import io.pinfold.move.ServerDirectories;
 import io.pinfold.server.ConfigException;
 import io.pinfold.server.MemberAddress;
-import io.pinfold.server.Migration;
+import io.pinfold.server.config.HeapBudget;
+import io.pinfold.server.consensus.ClusterMember;
+import io.pinfold.server.migration.DirectoryConverter;
+import io.pinfold.server.migration.ZooKeeperDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -94,10 +97,10 @@ final class ImportCommand implements Callable<Integer> {
         if (latest != null && latest.result() == Verdict.Result.BAD) {
             throw new IOException("nothing was imported: " + latest.reason());
         }
-        ByteMeter meter = new ByteMeter(out, Migration.bytes(from, logs), Boolean.getBoolean("pinfold.terminal"));
-        AtomicLong heapBytes = new AtomicLong();
-        Migration.Result result =
-                Migration.importInto(from, logs, addresses, data, isLossAccepted, meter, heapBytes::set);
+        ByteMeter meter = new ByteMeter(out, ZooKeeperDirectory.at(from, logs).bytes(), Boolean.getBoolean("pinfold.terminal"));
+        DirectoryConverter.Result result =
+                DirectoryConverter.importInto(from, logs, clusterMembers(addresses), data, isLossAccepted, meter);
+        long heapBytes = HeapBudget.heapFor(result.dataBytes() / 4 * 5); // the data then fills 80 % of the default limit
         out.println(String.format(
                 Locale.ROOT,
                 "%,d znodes and %,d sessions as of zxid 0x%x, %,d digests checked, in %.1f s",
@@ -107,7 +110,7 @@ final class ImportCommand implements Callable<Integer> {
                 result.digests(),
                 meter.end()));
         out.println(
-                "each server needs a heap of at least " + (((heapBytes.get() - 1) >> 20) + 1) + " MB for this data");
+                "each server needs a heap of at least " + (((heapBytes - 1) >> 20) + 1) + " MB for this data");
         result.warnings().forEach(warning -> spec.commandLine().getErr().println("warning: " + warning));
         if (addresses.isEmpty()) {
             out.println("next: ./pinfold server --data " + data);
@@ -132,5 +135,11 @@ final class ImportCommand implements Callable<Integer> {
             throw new ConfigException(config + " does not list several members in server.N lines");
         }
         return addresses;
+    }
+
+    static List<ClusterMember> clusterMembers(List<MemberAddress> addresses) {
+        return addresses.stream()
+                .map(at -> new ClusterMember(at.id(), 0, at.observer(), at.host(), at.peerPort(), at.electionPort(), at.clients()))
+                .toList();
     }
 }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.pinfold.evidence.Verdict;
 import io.pinfold.server.MemberAddress;
-import io.pinfold.server.Migration;
+import io.pinfold.server.migration.DirectoryConverter;
 import io.pinfold.server.migration.ZooKeeperDirectory;
 import io.pinfold.server.storage.FileDisk;
 import io.pinfold.server.storage.Storage;
@@ -40,7 +40,7 @@ class MemberDirectoriesTest {
 
     private void begin(String ensemble) throws IOException {
         Path data = dir.resolve("data");
-        Migration.importInto(data, data, MEMBERS, dir.resolve(ensemble), read -> {});
+        DirectoryConverter.importInto(data, data, ImportCommand.clusterMembers(MEMBERS), dir.resolve(ensemble), false, read -> {});
     }
 
     private Verdict.Result compareWith(String other) throws IOException {
@@ -56,7 +56,7 @@ class MemberDirectoriesTest {
     @Test
     void importedServerNeedsNoOtherBeforeItsFirstStart() throws IOException {
         Path data = dir.resolve("data");
-        Migration.importInto(data, data, List.of(), dir.resolve("alone"), read -> {});
+        DirectoryConverter.importInto(data, data, List.of(), dir.resolve("alone"), false, read -> {});
 
         assertEquals(
                 Verdict.Result.GOOD,

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.client.PinfoldClient;
-import io.pinfold.server.Migration;
 import io.pinfold.server.PinfoldServer;
 import io.pinfold.server.ServerConfig;
+import io.pinfold.server.migration.DirectoryConverter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -114,7 +114,7 @@ class MigrationCommandsTest {
         }
         assertThrows(
                 IllegalStateException.class,
-                () -> Migration.exportFrom(ours, theirs, bytes -> {
+                () -> DirectoryConverter.exportFrom(ours, theirs, bytes -> {
                     throw new IllegalStateException("the process ends here");
                 }));
 

@@ -8,10 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.server.Ensemble;
 import io.pinfold.server.MemberAddress;
-import io.pinfold.server.Migration;
 import io.pinfold.server.PinfoldServer;
 import io.pinfold.server.ServerConfig;
+import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.learner.OldEnsemble;
+import io.pinfold.server.migration.DirectoryConverter;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -64,7 +65,7 @@ class OtherMembersTest {
         }
         assertFalse(OtherMembers.of(alone).mayDecide());
         Path exported = dir.resolve("exported");
-        Migration.exportFrom(alone, exported);
+        DirectoryConverter.exportFrom(alone, exported, bytes -> written -> {});
         try (ServerSocket second = member();
                 ServerSocket third = member()) {
             List<MemberAddress> members = List.of(
@@ -72,7 +73,7 @@ class OtherMembersTest {
                     new MemberAddress(2, "127.0.0.1", second.getLocalPort()),
                     new MemberAddress(3, "127.0.0.1", third.getLocalPort()),
                     new MemberAddress(4, "127.0.0.1", 1, 0, true, ""));
-            Migration.importInto(exported, exported, members, dir, read -> {});
+            DirectoryConverter.importInto(exported, exported, members.stream().map(at -> new ClusterMember(at.id(), 0, false, at.host(), at.peerPort(), at.electionPort(), at.clients())).toList(), dir, false, read -> {});
 
             OtherMembers others = OtherMembers.of(dir.resolve("member-1"));
 

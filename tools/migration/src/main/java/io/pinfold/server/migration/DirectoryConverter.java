@@ -32,12 +32,22 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 
-/** Converts the data directory of a stopped server from ZooKeeper's format to Pinfold's, and back. Users call {@code Migration}. Stateless. */
+/**
+ * Converts the data directory of a stopped server from ZooKeeper's format to Pinfold's, and back. Znodes keep their data, ACLs, versions,
+ * zxids and times. Sessions are converted too, so their ephemeral znodes stay until they expire. Their passwords are not, so clients open
+ * new sessions. Stateless.
+ */
 public final class DirectoryConverter {
     private static final int NODES_AT_ONCE = 1000;
 
-    /** What was converted, as in {@code Migration.Result}. */
-    public record Result(long zxid, int znodes, int sessions, long digests, List<String> warnings) {}
+    /**
+     * What was converted.
+     *
+     * @param digests the number of digests in ZooKeeper's files that were compared with the tree
+     * @param dataBytes the size of the tree, as the data limit counts it
+     * @param warnings sentences for an operator about what may be incomplete, or what the other server will delete
+     */
+    public record Result(long zxid, int znodes, int sessions, long digests, long dataBytes, List<String> warnings) {}
 
     private DirectoryConverter() {}
 
@@ -48,8 +58,7 @@ public final class DirectoryConverter {
             List<ClusterMember> members,
             Path target,
             boolean isLossAccepted,
-            LongConsumer progress,
-            LongConsumer dataSize)
+            LongConsumer progress)
             throws IOException {
         ZooKeeperState state = ZooKeeperDirectory.at(dataDir, logDir).read(progress);
         Verdict completeness = state.completeness();
@@ -62,6 +71,7 @@ public final class DirectoryConverter {
                         .map(member -> target.resolve("member-" + member.id()))
                         .toList();
         List<Storage> storages = new ArrayList<>();
+        long dataBytes;
         try {
             for (int i = 0; i < directories.size(); i++) {
                 storages.add(create(
@@ -71,7 +81,7 @@ public final class DirectoryConverter {
             Metadata cluster = storages.get(0).metadata();
             byte[] membership = members.isEmpty() ? new byte[0] : membership(members, storages);
             DataTree tree = state.toDataTree(membership);
-            dataSize.accept(tree.dataSize());
+            dataBytes = tree.dataSize();
             for (Storage storage : storages) {
                 Metadata own = members.isEmpty()
                         ? storage.metadata()
@@ -95,7 +105,7 @@ public final class DirectoryConverter {
         }
         List<String> warnings = new ArrayList<>(state.warnings());
         completeness.reasons().forEach(reason -> warnings.add("changes may be missing: " + reason));
-        return new Result(state.zxid(), state.znodes(), state.sessions(), state.digests(), List.copyOf(warnings));
+        return new Result(state.zxid(), state.znodes(), state.sessions(), state.digests(), dataBytes, List.copyOf(warnings));
     }
 
     private static Storage create(Path dir, int memberId) throws IOException {
@@ -133,7 +143,11 @@ public final class DirectoryConverter {
         disk.close();
     }
 
-    /** Makes a data directory of ZooKeeper. */
+    /**
+     * Makes a data directory of ZooKeeper. The whole log counts as committed, so use a member that was in the quorum until all stopped.
+     *
+     * @param begin gets the approximate number of bytes, and returns the listener for the progress
+     */
     public static Result exportFrom(Path dataDir, Path target, LongFunction<LongConsumer> begin) throws IOException {
         FileDisk disk = new FileDisk(dataDir);
         if (!Storage.isOn(disk)) {
@@ -168,6 +182,6 @@ public final class DirectoryConverter {
     }
 
     private static Result exported(DataTree tree, List<String> warnings) {
-        return new Result(tree.lastZxid(), tree.nodeCount(), tree.sessions().size(), 0, List.copyOf(warnings));
+        return new Result(tree.lastZxid(), tree.nodeCount(), tree.sessions().size(), 0, tree.dataSize(), List.copyOf(warnings));
     }
 }

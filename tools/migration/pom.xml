@@ -7,10 +7,11 @@
     <groupId>io.pinfold</groupId>
     <artifactId>pinfold-parent</artifactId>
     <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>pinfold-core-migration</artifactId>
-  <name>Pinfold core migration</name>
+  <name>Pinfold migration</name>
   <description>Reads the data of Apache ZooKeeper, follows a running ensemble, and takes over from it.</description>
 
   <dependencies>
