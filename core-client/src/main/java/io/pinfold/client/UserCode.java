@@ -13,6 +13,8 @@ import java.util.function.Consumer;
  * exception ends in a future or in the log, never inside a recipe. Stateless.
  *
  * <p><b>This class is not for applications.</b> It is public only because Pinfold's own recipes use it.
+ *
+ * @hidden
  */
 public final class UserCode {
     private static final MistakeLog LOG = new MistakeLog(UserCode.class);

@@ -13,6 +13,8 @@ import java.util.function.Predicate;
  * them. A process that is still alive creates a new one. Stateless.
  *
  * <p><b>This class is not for applications.</b> It is public only because Pinfold's own recipes use it.
+ *
+ * @hidden
  */
 public final class AbandonedMarkers {
     private static final long OLD_MILLIS = Duration.ofDays(1).toMillis();

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * still learns of a lost connection late. Written by one thread at a time; any thread may read.
  *
  * <p><b>This class is not for applications.</b> It is public only because Pinfold's own recipes use it.
+ *
+ * @hidden
  */
 public final class CopyAge {
     /**

@@ -8,6 +8,8 @@ import java.util.Optional;
  * begins. Stateless.
  *
  * <p><b>This class is not for applications.</b> It is public only because Pinfold's own recipes use it.
+ *
+ * @hidden
  */
 public final class LeasedCode {
     private LeasedCode() {}

@@ -24,6 +24,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>Thread-safe.
  *
  * <p><b>This class is not for applications.</b> It is public only because Pinfold's own recipes use it.
+ *
+ * @hidden
  */
 public final class LivePlaces {
     /** Short, because an operator may replace a place by a persistent znode of the same name. */

@@ -298,6 +298,7 @@ public final class TlsConfig {
      * <p>The managers take the place of all files, so they cannot be combined with any. Servers do not support them.
      *
      * @param source called before each connection; other managers than before apply to the new connections
+     * @hidden
      */
     @SuppressWarnings("exports") // only for the project's own integrations
     public TlsConfig withManagers(Supplier<TlsManagers> source) {

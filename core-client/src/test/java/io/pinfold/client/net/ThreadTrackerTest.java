@@ -1,9 +1,11 @@
 package io.pinfold.client.net;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -65,6 +67,18 @@ class ThreadTrackerTest {
                         () -> tracker.findEnding(0, needed -> false),
                         task -> tracker.factory("test").newThread(task).start())
                 .join());
+    }
+
+    @Test
+    void taskRunsAlthoughThereIsNoMemoryToTimeIt() {
+        ThreadTracker withoutMemory = new ThreadTracker(() -> {
+            throw new OutOfMemoryError();
+        });
+        CountDownLatch ran = new CountDownLatch(1);
+
+        withoutMemory.timed(ran::countDown).run();
+
+        assertEquals(0, ran.getCount());
     }
 
     private void block() {
