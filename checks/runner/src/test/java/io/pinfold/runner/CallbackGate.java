@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A callback executor whose timing a test controls. Thread-safe. */
+/** An executor of a client whose timing a test controls. Thread-safe. */
 final class CallbackGate implements Executor {
     private final Executor threads;
     private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
@@ -30,7 +30,7 @@ final class CallbackGate implements Executor {
     void open() {
         isClosed = false;
         for (Runnable task = waiting.poll(); task != null; task = waiting.poll()) {
-            threads.execute(task);
+            start(task);
         }
     }
 
@@ -53,14 +53,18 @@ final class CallbackGate implements Executor {
         } else if (outrunsLeaseThreads && isLeaseThread(Thread.currentThread())) {
             CompletableFuture.runAsync(task, threads).join();
         } else {
-            unfinished.incrementAndGet();
-            threads.execute(() -> {
-                try {
-                    task.run();
-                } finally {
-                    unfinished.decrementAndGet();
-                }
-            });
+            start(task);
         }
+    }
+
+    private void start(Runnable task) {
+        unfinished.incrementAndGet();
+        threads.execute(() -> {
+            try {
+                task.run();
+            } finally {
+                unfinished.decrementAndGet();
+            }
+        });
     }
 }

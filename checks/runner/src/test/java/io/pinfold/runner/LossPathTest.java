@@ -169,11 +169,23 @@ class LossPathTest extends RunnerFixture {
         if (loss == Loss.SESSION) {
             loseLeases();
         } else {
-            deleteLeases();
+            deleteLeasesLongBeforeTheirSteps();
         }
 
         assertThat(stages).allSatisfy(stage -> assertThat(stage).succeedsWithin(LIMIT));
         assertThat(threadsOfTheApplication).isNotEmpty().noneMatch(CallbackGate::isLeaseThread);
+    }
+
+    /** The steps then find the futures of the releases complete, and no notice takes their work. */
+    private void deleteLeasesLongBeforeTheirSteps() {
+        process.leaseSteps().close();
+        process.notices().close();
+        deleteLeases();
+        settle(callbacks, client);
+        settle(callbacks, client);
+        process.leaseSteps().open();
+        await().until(process.leaseSteps()::isIdle);
+        process.notices().open();
     }
 
     private List<CompletableFuture<?>> futuresThatALossCompletes() throws Exception {
@@ -229,12 +241,16 @@ class LossPathTest extends RunnerFixture {
         return events;
     }
 
-    /** The reply to a later request shows that the server has set the watches of the leases. */
     private static void closeWhenWatching(CallbackGate gate, PinfoldClient holder) {
+        settle(gate, holder);
+        gate.close();
+    }
+
+    /** The reply to a later request shows that the server has answered those of the recipes, such as the watches of their leases. */
+    private static void settle(CallbackGate gate, PinfoldClient holder) {
         await().until(gate::isIdle);
         holder.sync("/");
         await().until(gate::isIdle);
-        gate.close();
     }
 
     private void deleteLeases() {

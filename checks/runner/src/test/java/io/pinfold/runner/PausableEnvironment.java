@@ -16,6 +16,8 @@ import java.util.concurrent.atomic.AtomicLong;
 final class PausableEnvironment implements ClientEnvironment {
     private final ClientEnvironment real = new NettyEnvironment(null);
     private final CallbackGate callbacks = new CallbackGate(real.callbacks());
+    private final CallbackGate leaseSteps = new CallbackGate(real.leaseSteps());
+    private final CallbackGate notices = new CallbackGate(real.notices());
     private final AtomicLong skippedNanos = new AtomicLong();
     private final AtomicLong wallOffsetMillis = new AtomicLong();
     private final Map<Object, Runnable> timers = new ConcurrentHashMap<>();
@@ -98,13 +100,13 @@ final class PausableEnvironment implements ClientEnvironment {
     }
 
     @Override
-    public Executor leaseSteps() {
-        return real.leaseSteps();
+    public CallbackGate leaseSteps() {
+        return leaseSteps;
     }
 
     @Override
-    public Executor notices() {
-        return real.notices();
+    public CallbackGate notices() {
+        return notices;
     }
 
     @Override
