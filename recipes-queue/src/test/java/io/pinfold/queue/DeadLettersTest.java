@@ -10,7 +10,6 @@ import io.pinfold.ConnectionLostException;
 import io.pinfold.QuotaExceededException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
-import io.pinfold.queue.internal.SingleRetry;
 import io.pinfold.testing.OpType;
 import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
@@ -61,9 +60,9 @@ class DeadLettersTest {
         Delivery<String> held = queue.deadLetters().take();
         QueuedItem<String> last = queue.deadLetters().list().toList().getLast();
 
-        assertEquals(0, SingleRetry.run(queue, held.id()));
-        assertEquals(1, SingleRetry.run(queue, last.id()));
-        assertEquals(0, SingleRetry.run(queue, last.id()));
+        assertEquals(0, queue.retryDeadLetter(held.id()));
+        assertEquals(1, queue.retryDeadLetter(last.id()));
+        assertEquals(0, queue.retryDeadLetter(last.id()));
 
         assertEquals(2, queue.deadLetters().size());
         assertEquals(items.getLast(), queue.take().item());

@@ -2,6 +2,7 @@ package io.pinfold.spring;
 
 import io.pinfold.client.ClientBuilder;
 import io.pinfold.client.PinfoldClient;
+import java.time.Duration;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,13 @@ final class ClientFactory {
                 .name(name)
                 .sessionTimeout(properties.sessionTimeout())
                 .operationTimeout(properties.operationTimeout());
+        Duration margin = properties.leaseMargin();
+        if (margin != null) {
+            if (margin.isNegative()) {
+                throw new IllegalStateException("pinfold.lease-margin must not be negative, but is " + margin);
+            }
+            builder.leaseMargin(margin);
+        }
         String username = properties.username();
         String password = properties.password();
         if (username != null) {

@@ -16,6 +16,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param name what the client is called in logs and metrics; {@code spring.application.name} by default
  * @param root the znode below which the application's jobs, elections and locks are; {@code /} and its name by default
  * @param sessionTimeout how long the servers keep the session of a client that is silent
+ * @param leaseMargin how long before its session can expire the client treats its leases as lost; a third of the session timeout by
+ *     default, and at most half of it
  * @param operationTimeout how long a call may take, with all its retries
  * @param username the user as whom the client signs in with SASL, if it does
  * @param password the password of that user
@@ -27,6 +29,7 @@ public record PinfoldProperties(
         @Nullable String name,
         @Nullable String root,
         @DefaultValue("30s") Duration sessionTimeout,
+        @Nullable Duration leaseMargin,
         @DefaultValue("15s") Duration operationTimeout,
         @Nullable String username,
         @Nullable String password,

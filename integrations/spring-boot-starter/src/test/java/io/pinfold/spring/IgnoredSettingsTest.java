@@ -67,7 +67,7 @@ class IgnoredSettingsTest {
     void invalidLeaseMarginIsRefusedByItsName(String margin) {
         application
                 .withPropertyValues("pinfold.lease-margin=" + margin)
-                .run(context -> assertThat(context).getFailure().hasMessageContaining("pinfold.lease-margin"));
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("pinfold.lease-margin"));
     }
 
     @ParameterizedTest

@@ -307,6 +307,7 @@ final class BlockingCalls {
             delivery.extend(LONG);
             delivery.nack(LONG);
             queue.retryNow();
+            queue.retryDeadLetter("none");
             queue.retryDeadLetters();
             Consumption workers = queue.consume(1, _ -> {});
             workers.close();

@@ -4,7 +4,6 @@ import io.pinfold.Acl;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
 import io.pinfold.queue.WorkQueue;
-import io.pinfold.queue.internal.SingleRetry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +29,7 @@ public final class DeadLetters {
     public static int retryOne(PinfoldClient client, String path, List<Acl> acl, String id)
             throws InterruptedException {
         try (WorkQueue<byte[]> queue = unbounded(client, path, acl)) {
-            return SingleRetry.run(queue, id);
+            return queue.retryDeadLetter(id);
         }
     }
 
