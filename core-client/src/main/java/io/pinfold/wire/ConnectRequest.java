@@ -25,7 +25,17 @@ public record ConnectRequest(
     /** The letters "PNFD". They follow the read-only flag, where ZooKeeper stops reading. */
     private static final int MARK = 0x504e4644;
 
-    /** Creates a request as ZooKeeper's clients send it. */
+    /**
+     * Creates a request as ZooKeeper's clients send it.
+     *
+     * @param protocolVersion the version of the protocol
+     * @param lastZxidSeen the last zxid that the client has seen
+     * @param timeoutMillis the requested session timeout
+     * @param sessionId the session to resume, or 0
+     * @param password the session's password
+     * @param readOnly whether the client accepts a server without a quorum
+     * @param hasReadOnlyFlag whether the client sends {@code readOnly}
+     */
     public ConnectRequest(
             int protocolVersion,
             long lastZxidSeen,

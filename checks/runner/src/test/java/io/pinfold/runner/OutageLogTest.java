@@ -23,7 +23,7 @@ class OutageLogTest {
     @Test
     void manyWaitersWithoutAServerLogOnlyAFewLines() throws Exception {
         long begunNanos = System.nanoTime();
-        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
                 PinfoldClient client = PinfoldClient.builder("127.0.0.1:" + silent.getLocalPort())
                         .operationTimeout(Duration.ofMillis(50))
                         .build()) {

@@ -162,7 +162,6 @@ class SignalTest {
             }
         }
 
-        /** The manual's pattern. */
         private void acknowledgeInBatches() throws InterruptedException {
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
                 rows.close(); // ends the take
