@@ -64,7 +64,13 @@ final class GuaranteedDelete {
         }
         if (!refusalLogged && failure instanceof PinfoldException refusal) {
             refusalLogged = true;
-            core.runtime().throttle("deletion-delayed").log((suppressed, _) -> LOG.warn("deletion-delayed path={} suppressed={} reason={}", path, suppressed, refusal.getMessage()));
+            core.runtime()
+                    .throttle("deletion-delayed")
+                    .log((suppressed, _) -> LOG.warn(
+                            "deletion-delayed path={} suppressed={} reason={}",
+                            path,
+                            suppressed,
+                            refusal.getMessage()));
         }
         attempt().enterAt(core.environment().nanoTime() + REFUSED_PAUSE_NANOS);
     }

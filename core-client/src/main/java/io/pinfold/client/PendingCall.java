@@ -255,7 +255,13 @@ final class PendingCall<T> extends CallbackFuture<T> implements Call, Runnable {
         RetryPolicy.Attempt attempt = new RetryPolicy.Attempt(attempts, elapsed, ErrorCode.CONNECTION_LOSS, random);
         return UserCode.call(() -> Objects.requireNonNull(retry.delay(attempt), "The retry policy returned null"))
                 .exceptionally(thrown -> {
-                    core.runtime().throttle("retry-policy-failed").log((suppressed, _) -> LOG.error("retry-policy-failed path={} suppressed={} reason=the call is not retried", path, suppressed, thrown));
+                    core.runtime()
+                            .throttle("retry-policy-failed")
+                            .log((suppressed, _) -> LOG.error(
+                                    "retry-policy-failed path={} suppressed={} reason=the call is not retried",
+                                    path,
+                                    suppressed,
+                                    thrown));
                     policyFailure = thrown;
                     return Optional.empty();
                 })

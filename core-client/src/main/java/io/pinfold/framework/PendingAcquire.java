@@ -10,8 +10,8 @@ import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
-import io.pinfold.internal.Internals;
 import io.pinfold.internal.GrantFuture;
+import io.pinfold.internal.Internals;
 import io.pinfold.mistakes.MistakeLog;
 import java.time.Duration;
 import java.util.Optional;
@@ -374,12 +374,14 @@ public final class PendingAcquire<T> {
             Blocking.get(CompletableFuture.anyOf(outcome, queued), timeoutNanos);
         } catch (TimeoutException e) {
             PinfoldException why = refusal;
-            Internals.of(runtime).throttle("acquire-unanswered").log((suppressed, _) -> LOG.warn(
-                    "acquire-unanswered path={} waited-ms={} suppressed={} reason={}; still trying",
-                    path,
-                    Duration.ofNanos(timeoutNanos).toMillis(),
-                    suppressed,
-                    why == null ? "no server has answered yet" : why.getMessage()));
+            Internals.of(runtime)
+                    .throttle("acquire-unanswered")
+                    .log((suppressed, _) -> LOG.warn(
+                            "acquire-unanswered path={} waited-ms={} suppressed={} reason={}; still trying",
+                            path,
+                            Duration.ofNanos(timeoutNanos).toMillis(),
+                            suppressed,
+                            why == null ? "no server has answered yet" : why.getMessage()));
         }
     }
 

@@ -127,7 +127,8 @@ final class SharedListings {
     }
 
     private CompletableFuture<Children> listWindow(String directory, String last, int limit) {
-        return Internals.of(async).childrenUpTo(directory, last, limit, (names, stat) -> new Children(directory, names, stat));
+        return Internals.of(async)
+                .childrenUpTo(directory, last, limit, (names, stat) -> new Children(directory, names, stat));
     }
 
     private void sendNext(String directory, boolean wasPartial) {

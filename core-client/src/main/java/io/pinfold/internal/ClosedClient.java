@@ -3,7 +3,6 @@ package io.pinfold.internal;
 import io.pinfold.ClientClosedException;
 import io.pinfold.PinfoldException;
 import io.pinfold.client.Session;
-import java.util.Optional;
 
 /** Tells the caller of a recipe that its client is closed. Stateless. */
 public final class ClosedClient {

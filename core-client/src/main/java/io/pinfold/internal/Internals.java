@@ -43,9 +43,10 @@ public final class Internals {
 
     private static <T> T require(Class<T> type, Object part) {
         if (!type.isInstance(part)) {
-            throw new IllegalArgumentException("Recipes cannot use " + part.getClass().getName()
-                    + ", because it is not part of a PinfoldClient. A RecipeClient must return the session, the runtime and"
-                    + " the calls of the client that it wraps");
+            throw new IllegalArgumentException(
+                    "Recipes cannot use " + part.getClass().getName()
+                            + ", because it is not part of a PinfoldClient. A RecipeClient must return the session, the runtime and"
+                            + " the calls of the client that it wraps");
         }
         return type.cast(part);
     }

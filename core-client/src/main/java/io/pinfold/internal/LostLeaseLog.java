@@ -2,8 +2,6 @@ package io.pinfold.internal;
 
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.PinfoldClient;
-import io.pinfold.internal.core.LogThrottle;
-import io.pinfold.internal.core.Namespace;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,12 +23,14 @@ public final class LostLeaseLog {
      * @param reason the reason, as the end of a sentence
      */
     public static void report(ClientRuntime runtime, String path, long fencingToken, String reason) {
-        Internals.of(runtime).throttle("lease-lost").log((suppressed, isLast) -> LOG.warn(
-                "lease-lost path={} token={} suppressed={} reason={}{}",
-                path,
-                fencingToken,
-                suppressed,
-                reason,
-                isLast ? " (further lost leases are not logged for up to a minute)" : ""));
+        Internals.of(runtime)
+                .throttle("lease-lost")
+                .log((suppressed, isLast) -> LOG.warn(
+                        "lease-lost path={} token={} suppressed={} reason={}{}",
+                        path,
+                        fencingToken,
+                        suppressed,
+                        reason,
+                        isLast ? " (further lost leases are not logged for up to a minute)" : ""));
     }
 }

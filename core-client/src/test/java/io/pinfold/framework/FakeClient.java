@@ -226,7 +226,8 @@ final class FakeClient implements RecipeClient, AsyncClient, CallInternals {
     }
 
     @Override
-    public CompletableFuture<Optional<List<OpResult>>> multiOnce(List<Op> ops, String markers, Map<String, Stat> expected) {
+    public CompletableFuture<Optional<List<OpResult>>> multiOnce(
+            List<Op> ops, String markers, Map<String, Stat> expected) {
         throw new UnsupportedOperationException();
     }
 

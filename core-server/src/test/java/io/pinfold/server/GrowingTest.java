@@ -172,7 +172,13 @@ class GrowingTest {
         DirectoryConverter.exportFrom(dir.resolve("member-1"), exported, bytes -> written -> {});
         List<MemberAddress> members = members(3);
         dir = dir.resolve("imported");
-        DirectoryConverter.importInto(exported, exported, members.stream().map(ServerConfigMapper::member).toList(), dir, false, bytes -> {});
+        DirectoryConverter.importInto(
+                exported,
+                exported,
+                members.stream().map(ServerConfigMapper::member).toList(),
+                dir,
+                false,
+                bytes -> {});
 
         PinfoldServer first = start(1, members);
         start(2, members);

@@ -40,7 +40,15 @@ class MigrationTest {
     void noServerStartsWithWhatAnUnfinishedImportLeft() throws IOException {
         Path target = dir.resolve("new");
         DirectoryConverter.importInto(theirs, theirs, List.of(), target.resolve("member-2"), false, read -> {});
-        assertThrows(IOException.class, () -> DirectoryConverter.importInto(theirs, theirs, MEMBERS.stream().map(ServerConfigMapper::member).toList(), target, false, read -> {}));
+        assertThrows(
+                IOException.class,
+                () -> DirectoryConverter.importInto(
+                        theirs,
+                        theirs,
+                        MEMBERS.stream().map(ServerConfigMapper::member).toList(),
+                        target,
+                        false,
+                        read -> {}));
 
         ServerConfig config = ServerConfig.standalone().withDataDir(target.resolve("member-1"));
         ConfigException e = assertThrows(

@@ -54,7 +54,8 @@ class VersionWrapTest {
 
     @Test
     void recipesLoseNoUpdateOnPinfold() throws IOException {
-        DirectoryConverter.importInto(dir.resolve("old"), dir.resolve("old"), List.of(), dir.resolve("new"), true, bytes -> {});
+        DirectoryConverter.importInto(
+                dir.resolve("old"), dir.resolve("old"), List.of(), dir.resolve("new"), true, bytes -> {});
         ServerConfig config = ServerConfig.standalone().withClientPort(0).withDataDir(dir.resolve("new"));
         try (PinfoldServer server = PinfoldServer.start(config);
                 PinfoldClient client = PinfoldClient.connect(server.connectString());

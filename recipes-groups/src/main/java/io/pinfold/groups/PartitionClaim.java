@@ -148,7 +148,8 @@ final class PartitionClaim {
         lease = place;
         assign(place);
         SharedFuture.beforeCallers(granted.lost(), why -> {
-            context.callbacks().notice(() -> end(place)); // the partitioner's steps may be waiting for a callback thread
+            context.callbacks()
+                    .notice(() -> end(place)); // the partitioner's steps may be waiting for a callback thread
             context.executor().execute(() -> revoke(place));
         });
         acquireOrRelease();

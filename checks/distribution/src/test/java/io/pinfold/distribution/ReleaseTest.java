@@ -168,7 +168,9 @@ class ReleaseTest {
         for (String library : libraries) {
             assertTrue(hasEntry(file(library, "-sources.jar"), "io/pinfold/.*\\.java"), library);
             assertTrue(hasEntry(file(library, "-javadoc.jar"), ".*io/pinfold/.*\\.html"), library);
-            assertFalse(hasEntry(file(library, "-javadoc.jar"), ".*/(SharedFuture|UserCode|RateLog|Envelope)\\.html"), library);
+            assertFalse(
+                    hasEntry(file(library, "-javadoc.jar"), ".*/(SharedFuture|UserCode|RateLog|Envelope)\\.html"),
+                    library);
             Set<String> components = matches("\"purl\" : \"pkg:maven/(.*)\\?", file(library, "-cyclonedx.json"));
             assertTrue(components.contains("io.pinfold/" + library + "@" + version), library);
             assertTrue(components.stream().anyMatch(name -> name.startsWith("io.netty/netty-buffer@")), library);

@@ -73,7 +73,8 @@ class ManyZnodesTest {
             theirs.kill();
             owner.close(0);
         }
-        DirectoryConverter.Result result = DirectoryConverter.importInto(dir.resolve("theirs"), dir.resolve("theirs"), List.of(), dir.resolve("ours"), false, read -> {});
+        DirectoryConverter.Result result = DirectoryConverter.importInto(
+                dir.resolve("theirs"), dir.resolve("theirs"), List.of(), dir.resolve("ours"), false, read -> {});
         tell(reporter, "imported: " + result);
         assertTrue(result.digests() > 0, "no digest was compared");
         DirectoryConverter.exportFrom(dir.resolve("ours"), dir.resolve("back"), bytes -> written -> {});

@@ -85,7 +85,8 @@ class PartialListingTest {
                 .start()) {
             assertOrderSurvives(old.connectString(), () -> {
                 old.kill();
-                DirectoryConverter.importInto(old.dataDirectory(), old.dataDirectory(), List.of(), dir, false, bytes -> {});
+                DirectoryConverter.importInto(
+                        old.dataDirectory(), old.dataDirectory(), List.of(), dir, false, bytes -> {});
                 servers.add(
                         PinfoldServer.start(config(old.port()).withDataDir(dir).withZooKeeperPasswords(true)));
             });

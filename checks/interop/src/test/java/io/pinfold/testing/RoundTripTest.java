@@ -201,7 +201,8 @@ class RoundTripTest {
 
     private ApacheEnsemble zooKeeperWithOriginal(Shape shape) throws IOException {
         for (int id = 1; id <= 3; id++) {
-            DirectoryConverter.exportFrom(dir.resolve("original"), dir.resolve("zookeeper-" + id), bytes -> written -> {});
+            DirectoryConverter.exportFrom(
+                    dir.resolve("original"), dir.resolve("zookeeper-" + id), bytes -> written -> {});
         }
         List<String> jvm = List.of(
                 "-Xmx512m",

@@ -97,7 +97,8 @@ enum Holder {
                 LeaderElection.at(client, path).run(leadership -> events.workUntilInterrupted(leadership.lost()));
             case JOB -> {
                 JobGuard job = JobGuard.builder(client, path).period(FOREVER).build();
-                var _ = job.runIfDue(run -> events.workUntilInterrupted(run.lease().lost()));
+                var _ = job.runIfDue(
+                        run -> events.workUntilInterrupted(run.lease().lost()));
             }
             case KEYED_HANDLER -> {
                 WorkQueue<String> queue = WorkQueue.at(client, path, Codec.TEXT);

@@ -168,7 +168,8 @@ class CallbackThreadsTest {
             Awaitility.await()
                     .until(() -> waiting.size() == 2
                             && waiting.stream()
-                                    .allMatch(thread -> jvm.getThreadInfo(thread.threadId()).isInNative()));
+                                    .allMatch(thread ->
+                                            jvm.getThreadInfo(thread.threadId()).isInNative()));
             pool.execute(begun::release);
 
             checkIntervalsPass(CallbackThreads.CHECKS_PER_SECOND - 1);

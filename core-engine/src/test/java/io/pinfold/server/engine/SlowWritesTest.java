@@ -11,8 +11,6 @@ import io.pinfold.wire.Xid;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 class SlowWritesTest {
     private static ForwardedRequest write(long seq, long connection, Request request) {

@@ -117,7 +117,16 @@ class BackupSourceTest extends BackupScene {
         Path config = Files.writeString(
                 directory.resolve("zoo.cfg"),
                 "server.1=one:2888:3888\nserver.2=two:2888:3888\nserver.3=three:2888:3888\n");
-        DirectoryConverter.importInto(theirs, theirs, MemberAddress.readAll(config).stream().map(at -> new ClusterMember(at.id(), 0, false, at.host(), at.peerPort(), at.electionPort(), at.clients())).toList(), directory, false, bytes -> {});
+        DirectoryConverter.importInto(
+                theirs,
+                theirs,
+                MemberAddress.readAll(config).stream()
+                        .map(at -> new ClusterMember(
+                                at.id(), 0, false, at.host(), at.peerPort(), at.electionPort(), at.clients()))
+                        .toList(),
+                directory,
+                false,
+                bytes -> {});
         return directory.resolve("member-1");
     }
 

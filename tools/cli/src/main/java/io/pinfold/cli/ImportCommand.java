@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -97,10 +96,12 @@ final class ImportCommand implements Callable<Integer> {
         if (latest != null && latest.result() == Verdict.Result.BAD) {
             throw new IOException("nothing was imported: " + latest.reason());
         }
-        ByteMeter meter = new ByteMeter(out, ZooKeeperDirectory.at(from, logs).bytes(), Boolean.getBoolean("pinfold.terminal"));
+        ByteMeter meter =
+                new ByteMeter(out, ZooKeeperDirectory.at(from, logs).bytes(), Boolean.getBoolean("pinfold.terminal"));
         DirectoryConverter.Result result =
                 DirectoryConverter.importInto(from, logs, clusterMembers(addresses), data, isLossAccepted, meter);
-        long heapBytes = HeapBudget.heapFor(result.dataBytes() / 4 * 5); // the data then fills 80 % of the default limit
+        long heapBytes =
+                HeapBudget.heapFor(result.dataBytes() / 4 * 5); // the data then fills 80 % of the default limit
         out.println(String.format(
                 Locale.ROOT,
                 "%,d znodes and %,d sessions as of zxid 0x%x, %,d digests checked, in %.1f s",
@@ -109,8 +110,7 @@ final class ImportCommand implements Callable<Integer> {
                 result.zxid(),
                 result.digests(),
                 meter.end()));
-        out.println(
-                "each server needs a heap of at least " + (((heapBytes - 1) >> 20) + 1) + " MB for this data");
+        out.println("each server needs a heap of at least " + (((heapBytes - 1) >> 20) + 1) + " MB for this data");
         result.warnings().forEach(warning -> spec.commandLine().getErr().println("warning: " + warning));
         if (addresses.isEmpty()) {
             out.println("next: ./pinfold server --data " + data);
@@ -139,7 +139,8 @@ final class ImportCommand implements Callable<Integer> {
 
     static List<ClusterMember> clusterMembers(List<MemberAddress> addresses) {
         return addresses.stream()
-                .map(at -> new ClusterMember(at.id(), 0, at.observer(), at.host(), at.peerPort(), at.electionPort(), at.clients()))
+                .map(at -> new ClusterMember(
+                        at.id(), 0, at.observer(), at.host(), at.peerPort(), at.electionPort(), at.clients()))
                 .toList();
     }
 }

@@ -40,7 +40,8 @@ class MemberDirectoriesTest {
 
     private void begin(String ensemble) throws IOException {
         Path data = dir.resolve("data");
-        DirectoryConverter.importInto(data, data, ImportCommand.clusterMembers(MEMBERS), dir.resolve(ensemble), false, read -> {});
+        DirectoryConverter.importInto(
+                data, data, ImportCommand.clusterMembers(MEMBERS), dir.resolve(ensemble), false, read -> {});
     }
 
     private Verdict.Result compareWith(String other) throws IOException {

@@ -73,7 +73,16 @@ class OtherMembersTest {
                     new MemberAddress(2, "127.0.0.1", second.getLocalPort()),
                     new MemberAddress(3, "127.0.0.1", third.getLocalPort()),
                     new MemberAddress(4, "127.0.0.1", 1, 0, true, ""));
-            DirectoryConverter.importInto(exported, exported, members.stream().map(at -> new ClusterMember(at.id(), 0, false, at.host(), at.peerPort(), at.electionPort(), at.clients())).toList(), dir, false, read -> {});
+            DirectoryConverter.importInto(
+                    exported,
+                    exported,
+                    members.stream()
+                            .map(at -> new ClusterMember(
+                                    at.id(), 0, false, at.host(), at.peerPort(), at.electionPort(), at.clients()))
+                            .toList(),
+                    dir,
+                    false,
+                    read -> {});
 
             OtherMembers others = OtherMembers.of(dir.resolve("member-1"));
 

@@ -105,7 +105,8 @@ public final class DirectoryConverter {
         }
         List<String> warnings = new ArrayList<>(state.warnings());
         completeness.reasons().forEach(reason -> warnings.add("changes may be missing: " + reason));
-        return new Result(state.zxid(), state.znodes(), state.sessions(), state.digests(), dataBytes, List.copyOf(warnings));
+        return new Result(
+                state.zxid(), state.znodes(), state.sessions(), state.digests(), dataBytes, List.copyOf(warnings));
     }
 
     private static Storage create(Path dir, int memberId) throws IOException {
@@ -182,6 +183,7 @@ public final class DirectoryConverter {
     }
 
     private static Result exported(DataTree tree, List<String> warnings) {
-        return new Result(tree.lastZxid(), tree.nodeCount(), tree.sessions().size(), 0, tree.dataSize(), List.copyOf(warnings));
+        return new Result(
+                tree.lastZxid(), tree.nodeCount(), tree.sessions().size(), 0, tree.dataSize(), List.copyOf(warnings));
     }
 }
