@@ -208,7 +208,7 @@ final class UntimedCalls {
         returns("WorkQueue.size", used, WorkQueue::size);
         returns("WorkQueue.list", used, items -> items.list().forEach(item -> {}));
         returns("WorkQueue.purge", used, WorkQueue::purge);
-        returns("WorkQueue.retryDeadLetter", used, queue -> queue.retryDeadLetter("none"));
+        returns("WorkQueue.retryDeadLetter", used, any -> any.retryDeadLetter("none"));
         returns("WorkQueue.retryDeadLetters", used, WorkQueue::retryDeadLetters);
         blocks("WorkQueue.put into a full queue", UntimedCalls::fullQueue, items -> items.put("b"));
     }
