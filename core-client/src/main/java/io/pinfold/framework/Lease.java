@@ -73,8 +73,8 @@ public interface Lease extends AutoCloseable {
      * until the lost lease is closed, or for half of the session timeout, after which the server may have expired the
      * session anyway. So close a lost lease when the work has stopped: that admits the next contender.
      *
-     * <p>It completes on the client's callback executor, which a suspended process cannot do in time: see
-     * {@link #state()}. All calls return the same future. Completing or cancelling it has no effect.
+     * <p>Its stages do not wait for other callbacks, unless the application has set their executor. A suspended process cannot
+     * complete it in time: see {@link #state()}. All calls return the same future. Completing or cancelling it has no effect.
      */
     CompletableFuture<LeaseLost> lost();
 

@@ -43,6 +43,20 @@ class SharedFutureTest {
         assertEquals(List.of("action first", "stage first"), events);
     }
 
+    /** Otherwise, the interrupt would hit the cleanup of a holder that has polled the future. */
+    @Test
+    void actionsHaveRunWhenACallerFindsTheFutureOrItsFollowerDone() {
+        SharedFuture<String> follower = new SharedFuture<>();
+        follower.follow(future, time);
+        SharedFuture.beforeCallers(future, result -> events.add("action " + result));
+        var _ = future.thenAccept(result -> events.add("stage " + result));
+
+        future.announce("lost", time);
+
+        assertTrue(follower.isDone());
+        assertEquals(List.of("action lost"), events);
+    }
+
     /** The holder of a set of leases asks the set when one of its leases interrupts it. */
     @Test
     void followerHasTheResultBeforeAnyActionOfItsSource() {

@@ -33,8 +33,8 @@ public interface Leadership extends Lease {
     /**
      * {@return a future that completes with the reason as soon as this leader must stop}
      *
-     * <p>It always completes: before another candidate can lead, and also when the leader resigns. It completes on the
-     * client's callback executor. A suspended process cannot do this in time, see {@link #state()}.
+     * <p>It always completes: before another candidate can lead, and also when the leader resigns. Its stages run like those
+     * of {@link #lost()}. A suspended process cannot do this in time, see {@link #state()}.
      */
     CompletableFuture<TermEnd> ended();
 

@@ -24,20 +24,20 @@ final class ComputingThreads implements ThreadFactory {
     }
 
     /**
-     * {@return how many more threads than this number compute, or a negative number if fewer do} A thread that waits for a socket or a
+     * {@return whether at least this many threads compute} A thread that waits for a socket or a
      * file is runnable too, but it is in native code.
      */
-    int countBeyond(int limit) {
+    boolean areAtLeast(int count) {
         long[] runnable = Arrays.stream(threads.toArray(new Thread[0]))
                 .filter(thread -> thread.getState() == Thread.State.RUNNABLE)
                 .mapToLong(Thread::threadId)
                 .toArray();
-        if (runnable.length < limit) {
-            return -1; // this spares most processes the loading of the management classes
+        if (runnable.length < count) {
+            return false; // this spares most processes the loading of the management classes
         }
         long computing = Arrays.stream(ManagementFactory.getThreadMXBean().getThreadInfo(runnable, 0))
                 .filter(info -> info != null && !info.isInNative())
                 .count();
-        return (int) computing - limit;
+        return computing >= count;
     }
 }

@@ -133,26 +133,48 @@ class CallbackThreadsTest {
     }
 
     @Test
-    void computingCallbacksCauseOnlySingleThreadsAtGrowingIntervals() throws Exception {
+    void computingCallbacksCauseMoreThreadsOnlyAfterGrowingTimesWithoutProgress() throws Exception {
         CallbackThreads pool = pool(2, Growth.WHEN_STALLED);
-        for (int i = 0; i < 8; i++) {
-            pool.execute(() -> {
-                begun.release();
-                while (isComputing.get()) {
-                    Thread.onSpinWait();
-                }
-            });
-        }
+        compute(pool, 8);
         begun.acquire(2);
 
         checkIntervalsPass(CallbackThreads.CHECKS_PER_SECOND - 1);
         assertEquals(2, pool.count());
         checkIntervalPasses();
-        begun.acquire();
-        checkIntervalsPass(2 * CallbackThreads.CHECKS_PER_SECOND - 1);
-        assertEquals(3, pool.count());
-        checkIntervalPasses();
+        begun.acquire(2);
+        checkIntervalsPass(4 * CallbackThreads.CHECKS_PER_SECOND - 1);
         assertEquals(4, pool.count());
+        checkIntervalPasses();
+        assertEquals(8, pool.count());
+    }
+
+    @Test
+    void onlyTheFirstTaskBehindLongComputationsWaitsForASecond() throws Exception {
+        CallbackThreads pool = pool(2, Growth.WHEN_STALLED);
+        pool.setIdleTime(1);
+        compute(pool, 2);
+        begun.acquire(2);
+        pool.execute(begun::release);
+        checkIntervalsPass(CallbackThreads.CHECKS_PER_SECOND);
+        begun.acquire();
+        checkIntervalPasses(); // no task waits, so the pool shrinks
+        Awaitility.await().until(() -> pool.count() == 2);
+
+        pool.execute(begun::release);
+        checkIntervalPasses();
+
+        assertTrue(begun.tryAcquire(60, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void poolForNoticesGrowsAlthoughTasksCompute() throws Exception {
+        CallbackThreads pool = pool(2, Growth.WHEN_TASKS_WAIT);
+        compute(pool, 3);
+        begun.acquire(2);
+
+        checkIntervalPasses();
+
+        assertTrue(begun.tryAcquire(60, TimeUnit.SECONDS));
     }
 
     @Test
@@ -211,6 +233,17 @@ class CallbackThreadsTest {
 
     private CallbackThreads pool(int maxComputing, Growth growth) {
         return new CallbackThreads(2, 8, maxComputing, growth, looks::add, this::start);
+    }
+
+    private void compute(CallbackThreads pool, int tasks) {
+        for (int i = 0; i < tasks; i++) {
+            pool.execute(() -> {
+                begun.release();
+                while (isComputing.get()) {
+                    Thread.onSpinWait();
+                }
+            });
+        }
     }
 
     private void checkIntervalsPass(int count) {
