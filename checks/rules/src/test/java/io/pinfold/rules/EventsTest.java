@@ -51,7 +51,7 @@ class EventsTest {
         return ROOT.relativize(file)
                         .toString()
                         .matches(
-                                "(core-.*|recipes-.*|tools/console|integrations/(embedded|health)|integrations/.*starter)/src/main/.*\\.java")
+                                "(core-.*|recipes-.*|tools/(console|migration)|integrations/(embedded|health)|integrations/.*starter)/src/main/.*\\.java")
                 && !file.toString().matches(".*(AuditLog|ChangeRequests).java");
     }
 

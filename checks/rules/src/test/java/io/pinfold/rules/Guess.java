@@ -13,8 +13,9 @@ enum Guess {
     CALLS_SET_ACCESSIBLE("etAccessible\\(|makeAccessible|privateLookupIn"),
     READS_BYTECODE("\\.asm\\.|java\\.lang\\.classfile"),
     READS_PROC("\"/proc"),
-    MATCHES_A_FOREIGN_MESSAGE("(getMessage\\(\\)\\)?|\\bmessage|getTransactionName\\(\\)\\)?)(\\s*\\.toLowerCase\\([^)]*\\))?\\s*"
-            + "\\.(contains|startsWith|endsWith|matches|indexOf)\\(|\\.matcher\\([^;]*getMessage\\("),
+    MATCHES_A_FOREIGN_MESSAGE(
+            "(getMessage\\(\\)\\)?|\\bmessage|getTransactionName\\(\\)\\)?)(\\s*\\.toLowerCase\\([^)]*\\))?\\s*"
+                    + "\\.(contains|startsWith|endsWith|matches|indexOf)\\(|\\.matcher\\([^;]*getMessage\\("),
     CATCHES_OUT_OF_MEMORY("(catch \\([^)]*|instanceof |case )(OutOfMemoryError|VirtualMachineError)"),
     EXTENDS_COMPLETABLE_FUTURE("class \\w+(<[^>]*>)?\\s+extends (Completable|PoolSafe|Callback)Future<");
 

@@ -62,6 +62,7 @@ class QueueTracesTest {
         }
 
         @Bean
+        @SuppressWarnings("deprecation") // the constructor is deprecated only in the Micrometer of Spring Boot 4
         ObservationRegistry observations(Tracer tracer, MeterRegistry meters) {
             ObservationRegistry registry = ObservationRegistry.create();
             registry.observationConfig()

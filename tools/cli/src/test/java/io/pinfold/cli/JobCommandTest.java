@@ -15,6 +15,7 @@ import io.pinfold.locks.LockPlace;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -176,7 +177,7 @@ class JobCommandTest extends CommandScene {
     }
 
     private static Set<String> connectedSessions() throws IOException {
-        InetSocketAddress address = new InetSocketAddress("127.0.0.1", server.clientPort());
+        InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), server.clientPort());
         return Pattern.compile("sid=\\w+")
                 .matcher(FourLetterClient.ask(address, 60_000, "cons").toString())
                 .results()
