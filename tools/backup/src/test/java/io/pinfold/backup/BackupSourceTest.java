@@ -122,7 +122,7 @@ class BackupSourceTest extends BackupScene {
                 theirs,
                 MemberAddress.readAll(config).stream()
                         .map(at -> new ClusterMember(
-                                at.id(), 0, false, at.host(), at.peerPort(), at.electionPort(), at.clients()))
+                                at.id(), 0, at.observer(), at.host(), at.peerPort(), at.electionPort(), at.clients()))
                         .toList(),
                 directory,
                 false,

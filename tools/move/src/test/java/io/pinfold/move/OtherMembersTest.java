@@ -78,7 +78,13 @@ class OtherMembersTest {
                     exported,
                     members.stream()
                             .map(at -> new ClusterMember(
-                                    at.id(), 0, false, at.host(), at.peerPort(), at.electionPort(), at.clients()))
+                                    at.id(),
+                                    0,
+                                    at.observer(),
+                                    at.host(),
+                                    at.peerPort(),
+                                    at.electionPort(),
+                                    at.clients()))
                             .toList(),
                     dir,
                     false,
