@@ -30,6 +30,9 @@ final class Outage {
                 return CompletableFuture.failedFuture(failure);
             }
             return queries.ask(view -> view.status().serving()).thenApply(hasLeader -> {
+                if (hasLeader && inner instanceof ConnectionLostException refused) {
+                    throw refused; // its message names the cause, such as the limit of connections
+                }
                 String cause =
                         hasLeader ? "no quorum has answered in time" : "there is no quorum: this member has no leader";
                 throw isUnknown
