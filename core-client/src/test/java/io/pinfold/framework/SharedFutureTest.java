@@ -1,12 +1,14 @@
 package io.pinfold.framework;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class SharedFutureTest {
@@ -28,6 +30,11 @@ class SharedFutureTest {
                         future.join(),
                         future.get(),
                         future.get(0, TimeUnit.SECONDS)));
+    }
+
+    @Test
+    void timedWaitEndsWithoutAResult() {
+        assertThrows(TimeoutException.class, () -> future.get(1, TimeUnit.NANOSECONDS));
     }
 
     @Test

@@ -59,6 +59,7 @@ class TimeoutsTest {
             "RetryPolicy.exponential",
             "RetryPolicy.within",
             "SharedFuture.completeOnTimeout",
+            "SharedFuture.get",
             "SharedFuture.orTimeout",
             "WorkQueue.purge");
 
