@@ -154,7 +154,7 @@ class DeletedFilesTest {
         Path config = Files.writeString(dir.resolve("zoo.cfg"), "dataDir=" + id.getParent() + "\nclientPort=0\n");
         try (PinfoldServer server = PinfoldServer.start(ServerConfig.load(config))) {
             Files.delete(id);
-            assertTrue(awaitAlarm(server.connectString(), 2).contains("were deleted: myid."));
+            assertTrue(awaitAlarm(server.connectString(), 1).contains("were deleted: myid."));
 
             Files.writeString(id, "1\n");
             await().until(() -> !status(server.connectString()).contains("files-missing"));
