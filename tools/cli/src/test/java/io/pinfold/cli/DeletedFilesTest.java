@@ -150,13 +150,16 @@ class DeletedFilesTest {
 
     @Test
     void alarmNamesTheFileWithTheServerIdUntilItIsWrittenAgain() throws Exception {
-        Path id = Files.writeString(Files.createDirectory(dir.resolve("data")).resolve("myid"), "1\n");
+        Path id = Files.writeString(Files.createDirectory(dir.resolve("data")).resolve("myid"), "2\n");
+        // A single server keeps an ID other than 1 only if it already has data.
+        ServerConfig earlier = ServerConfig.standalone().withMemberId(2).withClientPort(0);
+        PinfoldServer.start(earlier.withDataDir(id.getParent())).close();
         Path config = Files.writeString(dir.resolve("zoo.cfg"), "dataDir=" + id.getParent() + "\nclientPort=0\n");
         try (PinfoldServer server = PinfoldServer.start(ServerConfig.load(config))) {
             Files.delete(id);
-            assertTrue(awaitAlarm(server.connectString(), 1).contains("were deleted: myid."));
+            assertTrue(awaitAlarm(server.connectString(), 2).contains("were deleted: myid."));
 
-            Files.writeString(id, "1\n");
+            Files.writeString(id, "2\n");
             await().until(() -> !status(server.connectString()).contains("files-missing"));
         }
     }
