@@ -26,7 +26,7 @@ record ElectionSettings(
         Duration healthInterval,
         Duration startDelay,
         Consumer<RuntimeException> failureListener,
-        Consumer<TermEnd> termListener,
+        @Nullable Consumer<TermEnd> termListener,
         Runnable standbyListener,
         boolean closeAtShutdown) {
 
