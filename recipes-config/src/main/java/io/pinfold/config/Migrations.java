@@ -19,6 +19,7 @@ import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.Waiting;
 import io.pinfold.internal.RefusalText;
 import io.pinfold.internal.SyncedRead;
+import io.pinfold.internal.lease.AcceptedCalls;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -107,11 +108,15 @@ public final class Migrations {
      * @throws PinfoldException if the change fails
      */
     public List<String> run() {
-        return Waiting.forChange(this::runAsync, path);
+        return Waiting.forChange(this::begin, path);
     }
 
     /** {@return a future that completes like {@link #run}, on the client's callback executor} */
     public CompletableFuture<List<String>> runAsync() {
+        return AcceptedCalls.beforeClosing(client.runtime(), path, begin());
+    }
+
+    private CompletableFuture<List<String>> begin() {
         Map<String, List<Op>> all = new LinkedHashMap<>(steps);
         AsyncClient async = client.async(new SerialExecutor(client.runtime().callbackExecutor()));
         List<String> made = new ArrayList<>();

@@ -2,6 +2,7 @@ package io.pinfold.config;
 
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Waiting;
+import io.pinfold.internal.lease.AcceptedCalls;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
@@ -37,12 +38,12 @@ public final class Publication {
      * @throws io.pinfold.PinfoldException if the change fails; nothing is changed
      */
     public void undo() {
-        Waiting.forChange(this::undoAsync, writes.root());
+        Waiting.forChange(() -> Failures.unwrapped(writes.undo(back)), writes.root());
     }
 
     /** {@return a future that completes like {@link #undo}, on the client's callback executor} */
     public CompletableFuture<Void> undoAsync() {
-        return Failures.unwrapped(writes.undo(back));
+        return AcceptedCalls.beforeClosing(writes.client().runtime(), writes.root(), writes.undo(back));
     }
 
     @Override

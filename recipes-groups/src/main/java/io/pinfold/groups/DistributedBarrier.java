@@ -17,6 +17,7 @@ import io.pinfold.framework.TreeSnapshot;
 import io.pinfold.framework.Waiting;
 import io.pinfold.framework.WatchedTree;
 import io.pinfold.internal.OwnWrites;
+import io.pinfold.internal.lease.AcceptedCalls;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -79,11 +80,15 @@ public final class DistributedBarrier {
      * @throws io.pinfold.PinfoldException if the change fails
      */
     public boolean lower() {
-        return Waiting.forChange(this::lowerAsync, path);
+        return Waiting.forChange(this::beginLowering, path);
     }
 
     /** {@return a future that completes like {@link #lower()}, on the client's callback executor} */
     public CompletableFuture<Boolean> lowerAsync() {
+        return AcceptedCalls.beforeClosing(client.runtime(), path, beginLowering());
+    }
+
+    private CompletableFuture<Boolean> beginLowering() {
         byte[] who = client.runtime().processName().getBytes(StandardCharsets.UTF_8);
         return Failures.unwrapped(OwnWrites.reported(lower(async(), who)));
     }
@@ -114,11 +119,15 @@ public final class DistributedBarrier {
      * @throws io.pinfold.PinfoldException if the change fails
      */
     public boolean raise() {
-        return Waiting.forChange(this::raiseAsync, path);
+        return Waiting.forChange(this::beginRaising, path);
     }
 
     /** {@return a future that completes like {@link #raise()}, on the client's callback executor} */
     public CompletableFuture<Boolean> raiseAsync() {
+        return AcceptedCalls.beforeClosing(client.runtime(), path, beginRaising());
+    }
+
+    private CompletableFuture<Boolean> beginRaising() {
         return Failures.unwrapped(IdempotentWrite.delete(async(), path));
     }
 

@@ -10,6 +10,7 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.Waiting;
 import io.pinfold.internal.SyncedRead;
+import io.pinfold.internal.lease.AcceptedCalls;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Set;
@@ -120,7 +121,7 @@ public final class DistributedLatch {
      * @throws io.pinfold.PinfoldException if the change fails
      */
     public boolean countDown(String name) {
-        return Waiting.forChange(() -> countDownAsync(name), path);
+        return Waiting.forChange(() -> beginCountDown(name), path);
     }
 
     /**
@@ -130,6 +131,10 @@ public final class DistributedLatch {
      * @return a future that completes like {@link #countDown(String)}, on the client's callback executor
      */
     public CompletableFuture<Boolean> countDownAsync(String name) {
+        return AcceptedCalls.beforeClosing(client.runtime(), path, beginCountDown(name));
+    }
+
+    private CompletableFuture<Boolean> beginCountDown(String name) {
         AsyncClient async = client.async(new SerialExecutor(client.runtime().callbackExecutor()));
         String child = ChildPath.of(path, name);
         return Failures.unwrapped(RetryingCalls.create(async, child, new byte[0], CreateOptions.PERSISTENT));

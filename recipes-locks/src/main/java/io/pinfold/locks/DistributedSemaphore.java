@@ -11,6 +11,7 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.Waiting;
+import io.pinfold.internal.lease.AcceptedCalls;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -169,7 +170,7 @@ public final class DistributedSemaphore implements Acquirable<Permits> {
      * @throws io.pinfold.PinfoldException if the change fails
      */
     public void resize(int size) {
-        Waiting.forChange(() -> resizeAsync(size), path());
+        Waiting.forChange(() -> beginResize(size), path());
     }
 
     /**
@@ -179,6 +180,10 @@ public final class DistributedSemaphore implements Acquirable<Permits> {
      * @return a future that completes when the size is stored, and fails like {@link #resize}
      */
     public CompletableFuture<Void> resizeAsync(int size) {
+        return AcceptedCalls.beforeClosing(client.runtime(), path(), beginResize(size));
+    }
+
+    private CompletableFuture<Void> beginResize(int size) {
         if (size < 0) {
             throw new IllegalArgumentException(
                     "The size of the semaphore " + path() + " must not be negative: " + size);
