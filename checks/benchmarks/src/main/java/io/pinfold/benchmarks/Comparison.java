@@ -96,7 +96,7 @@ final class Comparison implements AutoCloseable {
      * @param name the name of the operation
      */
     void row(String name, Map<Library, Trial.Opening> libraries) throws IOException, InterruptedException {
-        if (!name.contains(options.only())) {
+        if (!options.includes(name)) {
             return;
         }
         Map<Pair, Measured> measured = new EnumMap<>(Pair.class);

@@ -3,6 +3,8 @@ package io.pinfold.benchmarks;
 import io.pinfold.shell.DurationConverter;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,9 +22,8 @@ final class RecipesCommand implements Callable<Integer> {
     @Option(
             names = "--only",
             paramLabel = "TEXT",
-            defaultValue = "",
-            description = "Measure only what has this in its name.")
-    private String only = "";
+            description = "Measure only what has this in its name; may be repeated.")
+    private List<String> only = new ArrayList<>();
 
     @Option(
             names = "--limit",
@@ -51,8 +52,8 @@ final class RecipesCommand implements Callable<Integer> {
         return run.rounds;
     }
 
-    String only() {
-        return only;
+    boolean includes(String row) {
+        return only.isEmpty() || only.stream().anyMatch(row::contains);
     }
 
     Duration limit() {
