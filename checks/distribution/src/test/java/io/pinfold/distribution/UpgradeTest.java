@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UpgradeTest {
     private static final String CURRENT = "HEAD";
-    private static final String PREVIOUS = "b7cf2e68";
+    private static final String PREVIOUS = "f4f30dfc";
 
     private static final int SNAP_COUNT = 100;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -135,6 +135,27 @@ class UpgradeTest {
 
             awaitVoters(owner, three);
             assertOwnsEphemeral(owner);
+        }
+    }
+
+    @Test
+    void recipesOfBothReleasesWorkThroughAnUpgradeAndARollback() throws Exception {
+        jarOf(CURRENT);
+        List<Member> members = startEnsemble(3, PREVIOUS);
+        try (MixedTraffic traffic =
+                        new MixedTraffic(connect(members), addresses(members), workstation, home, jarOf(PREVIOUS));
+                PinfoldClient owner = connect(members)) {
+            owner.create("/data", new byte[0]);
+            traffic.awaitProgress();
+
+            for (String release : List.of(CURRENT, PREVIOUS)) {
+                for (Member member : members) {
+                    restartInTurn(List.of(member), release);
+                    traffic.awaitProgress();
+                }
+            }
+
+            traffic.assertNothingLostOrGrantedTwice();
         }
     }
 
@@ -267,8 +288,12 @@ class UpgradeTest {
         }
     }
 
+    private static String addresses(List<Member> members) {
+        return members.stream().map(Member::address).collect(Collectors.joining(","));
+    }
+
     private static PinfoldClient connect(List<Member> members) {
-        return PinfoldClient.builder(members.stream().map(Member::address).collect(Collectors.joining(",")))
+        return PinfoldClient.builder(addresses(members))
                 .sessionTimeout(PATIENCE)
                 .operationTimeout(PATIENCE)
                 .build();

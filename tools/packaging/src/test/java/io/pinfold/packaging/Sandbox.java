@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  */
 final class Sandbox implements AutoCloseable {
     static final Path PROJECT = Path.of("../..").toAbsolutePath().normalize();
-    static final String PREVIOUS_RELEASE = "b7cf2e68";
+    static final String PREVIOUS_RELEASE = "f4f30dfc";
 
     private static final String NEW_NAMESPACES = "exec unshare --net --mount --pid --fork --kill-child --mount-proc"
             + " bash -ec 'ip link set lo up; mount -t tmpfs tmpfs /run; echo namespaces ready; read -r'";
