@@ -3,9 +3,11 @@ package io.pinfold.queue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.ClientClosedException;
 import io.pinfold.LeaseLostException;
+import io.pinfold.OutcomeUnknownException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
 import io.pinfold.testing.junit.SimulatedTest;
@@ -68,6 +70,22 @@ class AsyncCallBeforeCloseTest {
         order.close();
         assertThrows(LeaseLostException.class, order::ack);
         assertEquals(List.of(1, 0), List.of(orders.size(), other.size()));
+    }
+
+    @SimulatedTest(members = 1)
+    void acknowledgementThatHasTimedOutDoesNotDelayTheClosing(SimulatedEnsemble ensemble) throws Exception {
+        PinfoldClient client = ensemble.client("shop", builder -> builder.sessionTimeout(Duration.ofSeconds(40)));
+        WorkQueue<String> orders = open(client, "/orders");
+        orders.put("42");
+        Delivery<String> order = orders.take();
+        ensemble.faults().isolate(client);
+        assertThrows(OutcomeUnknownException.class, () -> order.ack(Duration.ofMillis(100)));
+
+        Duration begun = ensemble.elapsed();
+        client.close();
+
+        Duration took = ensemble.elapsed().minus(begun);
+        assertTrue(took.toSeconds() < 5, took::toString);
     }
 
     private static Sizes afterClosing(SimulatedEnsemble ensemble, Call call) throws Exception {

@@ -13,11 +13,12 @@ import io.pinfold.config.Migrations;
 import io.pinfold.framework.Codec;
 import io.pinfold.groups.DistributedBarrier;
 import io.pinfold.groups.DistributedLatch;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.shutdown.ActiveWork;
 import io.pinfold.locks.DistributedSemaphore;
 import io.pinfold.queue.WorkQueue;
 import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -63,7 +64,8 @@ class ChangeBeforeCloseTest {
             new Change(
                     "countDown",
                     (client, path) -> DistributedLatch.open(client, path, 2).countDownAsync("step")),
-            new Change("cancel", ChangeBeforeCloseTest::cancel));
+            new Change("cancel", ChangeBeforeCloseTest::cancel),
+            new Change("reject", ChangeBeforeCloseTest::reject));
 
     @SimulatedTest(members = 1)
     void changeTakesEffect(SimulatedEnsemble ensemble) {
@@ -79,14 +81,15 @@ class ChangeBeforeCloseTest {
         }));
     }
 
+    /** Otherwise a stage that closes the client would wait for its own thread. */
     @SimulatedTest(members = 1)
-    void stageOfChangeClosesClientWithoutWaitingForItself(SimulatedEnsemble ensemble) {
+    void waitHasEndedWhenTheCallersStagesRun(SimulatedEnsemble ensemble) {
         assertAll(CHANGES.stream().map(change -> () -> {
             PinfoldClient client = ensemble.client(change.name());
-            Duration begun = ensemble.elapsed();
-            ensemble.await(begin(change, client).thenRun(client::close));
-            Duration took = ensemble.elapsed().minus(begun);
-            assertTrue(took.toSeconds() < 5, change.name() + " took " + took);
+            ActiveWork work = LeaseRunner.shutdown(client.runtime()).work();
+            CompletableFuture<Boolean> isIdle =
+                    begin(change, client).thenApply(_ -> work.without(_ -> true).isDone());
+            assertTrue(ensemble.await(isIdle), change.name());
         }));
     }
 
@@ -109,5 +112,11 @@ class ChangeBeforeCloseTest {
     private static CompletableFuture<?> cancel(PinfoldClient client, String path) throws InterruptedException {
         WorkQueue<String> queue = WorkQueue.at(client, path, Codec.TEXT);
         return queue.cancelAsync(queue.put("order").id());
+    }
+
+    private static CompletableFuture<?> reject(PinfoldClient client, String path) throws InterruptedException {
+        WorkQueue<String> queue = WorkQueue.at(client, path, Codec.TEXT);
+        queue.put("order");
+        return queue.take().rejectAsync("broken");
     }
 }
