@@ -25,6 +25,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ApplicationContext;
+import org.springframework.integration.aggregator.AggregatingMessageHandler;
+import org.springframework.integration.aggregator.DefaultAggregatingMessageGroupProcessor;
+import org.springframework.integration.support.MessageBuilder;
+import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.messaging.Message;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** A transaction under a lock without an annotation commits only while that lock is not lost. */
@@ -102,6 +107,27 @@ class LostLockTest {
             lease.close();
             deposit(() -> loseSession(ensemble));
         });
+
+        assertThat(balance()).isOne();
+    }
+
+    /** The aggregator would remove the group after a rollback too. */
+    @Test
+    @SuppressWarnings("unchecked") // the registry is generic only in newer versions
+    void lostLockOfAnAggregatorUndoesNothing(LiveEnsemble ensemble) {
+        var aggregator = new AggregatingMessageHandler(new DefaultAggregatingMessageGroupProcessor());
+        aggregator.setLockRegistry(context.getBean(LockRegistry.class));
+        aggregator.setOutputChannel((_, _) -> {
+            deposit(() -> loseSession(ensemble));
+            return true;
+        });
+        Message<String> part = MessageBuilder.withPayload("part")
+                .setCorrelationId("order")
+                .setSequenceNumber(1)
+                .setSequenceSize(1)
+                .build();
+
+        assertThatThrownBy(() -> aggregator.handleMessage(part)).hasRootCauseInstanceOf(LeaseLostException.class);
 
         assertThat(balance()).isOne();
     }

@@ -2,18 +2,24 @@ package io.pinfold.stack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.pinfold.LeaseLostException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Lease;
 import io.pinfold.locks.Acquirable;
 import io.pinfold.locks.DistributedLock;
+import io.pinfold.locks.ThreadOwnedLock;
 import io.pinfold.spring.CurrentLock;
 import io.pinfold.spring.WithLock;
 import io.pinfold.stack.Locking.Body;
 import io.pinfold.testing.junit.PinfoldTest;
+import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import javax.sql.DataSource;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,10 +33,13 @@ import org.springframework.batch.core.job.parameters.JobParametersBuilder;
 import org.springframework.batch.core.launch.support.TaskExecutorJobOperator;
 import org.springframework.batch.core.repository.JobRepository;
 import org.springframework.batch.core.repository.support.JdbcJobRepositoryFactoryBean;
+import org.springframework.batch.core.step.Step;
 import org.springframework.batch.core.step.builder.StepBuilder;
 import org.springframework.batch.core.step.tasklet.Tasklet;
+import org.springframework.batch.infrastructure.item.support.ListItemReader;
 import org.springframework.batch.infrastructure.repeat.RepeatStatus;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -38,8 +47,9 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.interceptor.DefaultTransactionAttribute;
+import org.springframework.transaction.support.TransactionTemplate;
 
-/** Spring Batch under a lock, and a lock in its tasklet. This pins the names of the transactions that {@code CommitGuard} spares. */
+/** Spring Batch under a lock, and a lock in its tasklet. This pins the names of the transactions that {@code BatchSteps} spares. */
 @PinfoldTest
 @Timeout(180)
 @Tag("slow")
@@ -90,6 +100,59 @@ class BatchJobTest {
     }
 
     @Test
+    void stepThatSwallowsRefusedCommitsIsNotCompleted(PinfoldClient operator) {
+        shop.run(context -> {
+            TransactionTemplate transactions = new TransactionTemplate(manager);
+            Body tasklet = () -> {
+                var _ = catchThrowable(() -> transactions.executeWithoutResult(_ -> importItem()));
+            };
+
+            underJavaLock(
+                    context,
+                    operator,
+                    loss -> run(TransactionDefinition.PROPAGATION_NOT_SUPPORTED, () -> {
+                        loss.run();
+                        tasklet.run();
+                    }));
+
+            assertThat(items()).isZero();
+            assertThat(run(TransactionDefinition.PROPAGATION_NOT_SUPPORTED, tasklet)
+                            .getStatus())
+                    .isEqualTo(BatchStatus.COMPLETED);
+            assertThat(items()).isOne();
+        });
+    }
+
+    /** Nothing interrupts the holder of a Java lock, and this kind of step repeats a chunk whose commit has failed. */
+    @Test
+    @SuppressWarnings("removal") // the only chunk-oriented step of Spring Batch 5
+    void faultTolerantStepStopsInsteadOfRetryingForever(PinfoldClient operator) {
+        shop.run(context -> {
+            AtomicInteger writes = new AtomicInteger();
+
+            underJavaLock(context, operator, loss -> {
+                JobExecution job = run(step -> step.<String, String>chunk(1, manager)
+                        .reader(new ListItemReader<>(List.of("item")))
+                        .writer(_ -> {
+                            if (writes.incrementAndGet() > 10) {
+                                throw new AssertionError("The step does not stop");
+                            }
+                            loss.run();
+                            importItem();
+                        })
+                        .faultTolerant()
+                        .skip(Exception.class)
+                        .skipLimit(100)
+                        .build());
+                assertThat(job.getStatus()).isEqualTo(BatchStatus.STOPPED);
+            });
+
+            assertThat(writes).hasValue(1);
+            assertThat(items()).isZero();
+        });
+    }
+
+    @Test
     void taskletTakesALockIfItsStepHasNoTransaction() {
         shop.run(context -> {
             Body tasklet = () -> Locking.WITH_LOCK.run(context, this::importItem);
@@ -105,8 +168,33 @@ class BatchJobTest {
         });
     }
 
-    /** Starts or restarts the same instance of a job. */
+    /** Runs work under a lock that does not interrupt it. The work gets the action that loses this lock, and must use it. */
+    private static void underJavaLock(ApplicationContext context, PinfoldClient operator, ThrowingConsumer<Body> work) {
+        ThreadOwnedLock lock = DistributedLock.at(context.getBean(PinfoldClient.class), "/imports")
+                .asJavaLock();
+        lock.lock();
+        try {
+            work.accept(() -> {
+                var _ = operator.async().delete(lock.lease().path());
+                lock.lease().lost().join();
+            });
+        } finally {
+            assertThatThrownBy(lock::unlock).isInstanceOf(LeaseLostException.class);
+        }
+    }
+
     private JobExecution run(int propagation, Body work) throws Exception {
+        Tasklet tasklet = (_, _) -> {
+            work.run();
+            return RepeatStatus.FINISHED;
+        };
+        return run(step -> step.tasklet(tasklet, manager)
+                .transactionAttribute(new DefaultTransactionAttribute(propagation))
+                .build());
+    }
+
+    /** Starts or restarts the same instance of a job. */
+    private JobExecution run(Function<StepBuilder, Step> step) throws Exception {
         JdbcJobRepositoryFactoryBean factory = new JdbcJobRepositoryFactoryBean();
         factory.setDataSource(source);
         factory.setTransactionManager(manager);
@@ -116,16 +204,9 @@ class BatchJobTest {
         jobs.setJobRepository(repository);
         jobs.setJobRegistry(new MapJobRegistry());
         jobs.afterPropertiesSet();
-        Tasklet tasklet = (_, _) -> {
-            work.run();
-            return RepeatStatus.FINISHED;
-        };
         return jobs.start(
                 new JobBuilder("import", repository)
-                        .start(new StepBuilder("items", repository)
-                                .tasklet(tasklet, manager)
-                                .transactionAttribute(new DefaultTransactionAttribute(propagation))
-                                .build())
+                        .start(step.apply(new StepBuilder("items", repository)))
                         .build(),
                 new JobParametersBuilder().addString("day", "monday").toJobParameters());
     }

@@ -1,10 +1,12 @@
 package io.pinfold.spring;
 
+import io.pinfold.LeaseLostException;
 import io.pinfold.ZnodePath;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The condition that some leases are not lost, which each transaction of one thread must meet to commit. A thread has one for each
@@ -18,6 +20,8 @@ final class CommitCondition {
     private final Queue<CommitCondition> ofThread = ALL.get();
     private final Supplier<List<String>> leases;
     private final Runnable check;
+    /** The step of Spring Batch inside which the leases were acquired. It may take them again, so a loss does not stop it. */
+    private final @Nullable Object batchStep = BatchSteps.current();
 
     private CommitCondition(Supplier<List<String>> leases, Runnable check) {
         this.leases = leases;
@@ -28,7 +32,7 @@ final class CommitCondition {
      * {@return a new condition of the calling thread}
      *
      * @param leases returns the znodes of the leases
-     * @param check throws a {@link io.pinfold.LeaseLostException} if one of them is lost
+     * @param check throws a {@link LeaseLostException} if one of them is lost
      */
     static CommitCondition add(Supplier<List<String>> leases, Runnable check) {
         CommitCondition condition = new CommitCondition(leases, check);
@@ -41,9 +45,23 @@ final class CommitCondition {
         return !ALL.get().isEmpty();
     }
 
-    /** Throws a {@link io.pinfold.LeaseLostException} if the calling thread must not commit. */
+    /** Throws a {@link LeaseLostException} if the calling thread must not commit. */
     static void ensureAllMet() {
-        ALL.get().forEach(condition -> condition.check.run());
+        ALL.get().forEach(CommitCondition::ensureMet);
+    }
+
+    private void ensureMet() {
+        try {
+            check.run();
+        } catch (LeaseLostException e) {
+            BatchSteps.stopUnless(batchStep);
+            throw e;
+        }
+    }
+
+    /** Lets the calling thread commit although this lease is lost. */
+    static void removeFor(String lease) {
+        ALL.get().removeIf(condition -> condition.leases.get().equals(List.of(lease)));
     }
 
     /** {@return whether the calling thread works under another lease of the same lock, as a nested reader does} */

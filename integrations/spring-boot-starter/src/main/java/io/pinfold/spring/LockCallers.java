@@ -12,8 +12,8 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Recognizes the code that may take a lock although Spring reports an open transaction. Spring has no API that tells these cases
- * apart, so this class reads the stack. If it recognizes nothing, the lock is refused. It is used only if the thread has a
- * transaction or a persistence context, and so only if {@code spring-tx} is present. Thread-safe.
+ * apart, so this class reads the stack. If it recognizes nothing, the lock is refused. It is used only with a transaction, a
+ * persistence context or Spring Integration, and so only if {@code spring-tx} is present. Thread-safe.
  */
 final class LockCallers {
     /** The methods of Spring that decide which transaction the code above them is in. */

@@ -117,6 +117,10 @@ public final class PinfoldLockRegistry implements LockRegistry {
                 work.close(); // it ends with the call
                 endWork = call::close;
                 held.add(this);
+                if (LockCallers.isMessageGroup()) {
+                    // An aggregator removes its group even if the handler's transaction rolls back.
+                    CommitCondition.removeFor(lock.lease().path());
+                }
             }
         }
 
