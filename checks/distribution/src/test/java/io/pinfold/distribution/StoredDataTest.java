@@ -39,6 +39,7 @@ import io.pinfold.locks.LockPlace;
 import io.pinfold.locks.LockView;
 import io.pinfold.queue.Delivery;
 import io.pinfold.queue.PutOptions;
+import io.pinfold.queue.QueuedItem;
 import io.pinfold.queue.WorkQueue;
 import io.pinfold.server.PinfoldServer;
 import io.pinfold.testing.ServerProcess;
@@ -246,9 +247,11 @@ class StoredDataTest {
 
     private static void assertTracedAndPostponedItems(PinfoldClient client) throws InterruptedException {
         try (WorkQueue<String> queue = WorkQueue.at(client, "/traced", Codec.TEXT)) {
+            assertThat(queue.list().map(QueuedItem::item)).containsExactly("postponed", "new");
             queue.retryNow();
+            // A new consumer can claim the last item before it has read the leader's clock.
             List<Delivery<String>> items = List.of(queue.deadLetters().take(), queue.take(), queue.take());
-            assertThat(items).extracting(Delivery::item).containsExactly("dead", "postponed", "new");
+            assertThat(items).extracting(Delivery::item).containsExactlyInAnyOrder("dead", "postponed", "new");
             assertThat(items).extracting(Delivery::count).containsOnly(1);
             assertThat(items).extracting(Delivery::traceParent).containsOnly(Optional.of(SampleWriter.TRACE_PARENT));
             assertEquals(Optional.of("malformed"), items.getFirst().reason());
