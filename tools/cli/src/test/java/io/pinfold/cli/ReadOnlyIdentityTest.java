@@ -68,6 +68,7 @@ class ReadOnlyIdentityTest {
     @BeforeAll
     static void useEachRecipe() throws Exception {
         String settings = "clientPort=0\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\npinfold.jmx=false\n"
+                + "znode.container.checkIntervalMs=3600000\n" // the server's own deletions would count as writes
                 + "forceSync=no\npinfold.alarmIgnoredPaths=/app\ndataDir=" + dir.resolve("data");
         server = PinfoldServer.start(ServerConfig.load(Files.writeString(dir.resolve("zoo.cfg"), settings)));
         client = PinfoldClient.connect(server.connectString());
