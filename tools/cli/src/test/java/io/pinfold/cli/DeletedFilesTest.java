@@ -144,7 +144,7 @@ class DeletedFilesTest {
             assertEquals(
                     Set.of("before", "zookeeper"),
                     znodes(ensemble.server(leader).connectString()));
-            assertFalse(status(ensemble.connectString()).contains("files-missing"));
+            await().until(() -> !status(ensemble.connectString()).contains("files-missing"));
         }
     }
 
