@@ -40,7 +40,7 @@ final class MixedTraffic implements AutoCloseable {
     private static final int ITEMS_PER_PUT = 20;
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
-    /** Its handler is slow, so that most items are left for the batches. */
+    /** It takes only a few items for each name, so that most are left for the batches. */
     private static final String RELEASED = """
             import io.pinfold.client.PinfoldClient;
             import io.pinfold.framework.Codec;
@@ -50,14 +50,15 @@ final class MixedTraffic implements AutoCloseable {
             void main(String[] args) throws Exception {
                 Duration patience = Duration.ofMinutes(2);
                 PinfoldClient client = PinfoldClient.builder(args[0]).sessionTimeout(patience).operationTimeout(patience).build();
-                WorkQueue.at(client, "/orders", Codec.TEXT).consume(1, order -> {
-                    Thread.sleep(50);
-                    IO.println("item " + order.item());
-                });
+                WorkQueue<String> orders = WorkQueue.at(client, "/orders", Codec.TEXT);
                 var limiter = DistributedRateLimiter.at(client, "/limits", Integer.parseInt(args[1]), Duration.ofDays(1));
                 for (int name = 0; ; name++) {
                     while (limiter.named("name-" + name).tryAcquire()) {
                         IO.println("permit name-" + name);
+                    }
+                    for (var order : orders.take(10, Duration.ofMillis(100))) {
+                        IO.println("item " + order.item());
+                        order.ack();
                     }
                 }
             }
