@@ -53,7 +53,7 @@ final class MixedTraffic implements AutoCloseable {
                 WorkQueue<String> orders = WorkQueue.at(client, "/orders", Codec.TEXT);
                 var limiter = DistributedRateLimiter.at(client, "/limits", Integer.parseInt(args[1]), Duration.ofDays(1));
                 for (int name = 0; ; name++) {
-                    while (limiter.named("name-" + name).tryAcquire()) {
+                    while (limiter.named("name-" + name).tryAcquire(patience)) {
                         IO.println("permit name-" + name);
                     }
                     for (var order : orders.take(10, Duration.ofMillis(100))) {
@@ -175,7 +175,7 @@ final class MixedTraffic implements AutoCloseable {
         DistributedRateLimiter limiter = DistributedRateLimiter.at(client, "/limits", LIMIT, Duration.ofDays(1));
         for (int number = 0; !isStopped; number++) {
             String name = "name-" + number;
-            while (limiter.named(name).tryAcquire()) {
+            while (limiter.named(name).tryAcquire(PATIENCE)) {
                 permits.add(name);
             }
         }
