@@ -1,5 +1,6 @@
 package io.pinfold.stack;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -33,6 +34,7 @@ import org.springframework.batch.core.job.parameters.JobParametersBuilder;
 import org.springframework.batch.core.launch.support.TaskExecutorJobOperator;
 import org.springframework.batch.core.repository.JobRepository;
 import org.springframework.batch.core.repository.support.JdbcJobRepositoryFactoryBean;
+import org.springframework.batch.core.scope.context.StepSynchronizationManager;
 import org.springframework.batch.core.step.Step;
 import org.springframework.batch.core.step.builder.StepBuilder;
 import org.springframework.batch.core.step.tasklet.Tasklet;
@@ -104,7 +106,12 @@ class BatchJobTest {
         shop.run(context -> {
             TransactionTemplate transactions = new TransactionTemplate(manager);
             Body tasklet = () -> {
-                var _ = catchThrowable(() -> transactions.executeWithoutResult(_ -> importItem()));
+                var step = requireNonNull(StepSynchronizationManager.getContext());
+                var progress = step.getStepExecution().getExecutionContext();
+                if (!progress.containsKey("read")) {
+                    progress.putInt("read", 1); // a restart skips what has been read
+                    var _ = catchThrowable(() -> transactions.executeWithoutResult(_ -> importItem()));
+                }
             };
 
             underJavaLock(
