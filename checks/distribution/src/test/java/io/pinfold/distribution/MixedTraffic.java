@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 final class MixedTraffic implements AutoCloseable {
     private static final int LIMIT = 50;
     private static final int ITEMS_PER_PUT = 20;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** It takes only a few items for each name, so that most are left for the batches. */
     private static final String RELEASED = """
@@ -48,12 +48,12 @@ final class MixedTraffic implements AutoCloseable {
             import io.pinfold.queue.WorkQueue;
 
             void main(String[] args) throws Exception {
-                Duration patience = Duration.ofMinutes(2);
-                PinfoldClient client = PinfoldClient.builder(args[0]).sessionTimeout(patience).operationTimeout(patience).build();
+                Duration timeout = Duration.ofMinutes(2);
+                PinfoldClient client = PinfoldClient.builder(args[0]).sessionTimeout(timeout).operationTimeout(timeout).build();
                 WorkQueue<String> orders = WorkQueue.at(client, "/orders", Codec.TEXT);
                 var limiter = DistributedRateLimiter.at(client, "/limits", Integer.parseInt(args[1]), Duration.ofDays(1));
                 for (int name = 0; ; name++) {
-                    while (limiter.named("name-" + name).tryAcquire(patience)) {
+                    while (limiter.named("name-" + name).tryAcquire(timeout)) {
                         IO.println("permit name-" + name);
                     }
                     for (var order : orders.take(10, Duration.ofMillis(100))) {
@@ -100,7 +100,7 @@ final class MixedTraffic implements AutoCloseable {
         for (IntSupplier count : List.<IntSupplier>of(handled::size, sharedBatches::get, permits::size, () ->
                 (int) ofReleased("permit ").count())) {
             int before = count.getAsInt();
-            await().atMost(PATIENCE).failFast(this::assertRunning).until(() -> count.getAsInt() > before);
+            await().atMost(TIMEOUT).failFast(this::assertRunning).until(() -> count.getAsInt() > before);
         }
     }
 
@@ -112,7 +112,7 @@ final class MixedTraffic implements AutoCloseable {
         }
         batches.closeAsync().join();
         put();
-        await().atMost(PATIENCE).until(() -> orders.size() == 0);
+        await().atMost(TIMEOUT).until(() -> orders.size() == 0);
 
         assertThat(Stream.concat(handled.stream(), ofReleased("item "))
                         .map(Integer::valueOf)
@@ -175,7 +175,7 @@ final class MixedTraffic implements AutoCloseable {
         DistributedRateLimiter limiter = DistributedRateLimiter.at(client, "/limits", LIMIT, Duration.ofDays(1));
         for (int number = 0; !isStopped; number++) {
             String name = "name-" + number;
-            while (limiter.named(name).tryAcquire(PATIENCE)) {
+            while (limiter.named(name).tryAcquire(TIMEOUT)) {
                 permits.add(name);
             }
         }

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionExecution;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -18,7 +17,8 @@ final class BatchSteps {
     private static final String JOB_REPOSITORY = "org.springframework.batch.core.repository.";
 
     /** Is null without Spring Batch. */
-    private static final @Nullable Method GET_CONTEXT = findGetContext();
+    private static final @Nullable Method GET_CONTEXT = OptionalMethods.find(
+            "org.springframework.batch.core.scope.context.StepSynchronizationManager", "getContext");
 
     private BatchSteps() {}
 
@@ -51,13 +51,5 @@ final class BatchSteps {
     private static @Nullable Object call(Object target, String method) {
         return ReflectionUtils.invokeMethod(
                 requireNonNull(ReflectionUtils.findMethod(target.getClass(), method)), target);
-    }
-
-    private static @Nullable Method findGetContext() {
-        String name = "org.springframework.batch.core.scope.context.StepSynchronizationManager";
-        ClassLoader loader = BatchSteps.class.getClassLoader();
-        return ClassUtils.isPresent(name, loader)
-                ? ReflectionUtils.findMethod(ClassUtils.resolveClassName(name, loader), "getContext")
-                : null;
     }
 }

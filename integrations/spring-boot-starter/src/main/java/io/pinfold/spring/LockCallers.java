@@ -7,7 +7,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.NoTransactionException;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -52,7 +51,8 @@ final class LockCallers {
     private static final List<String> MESSAGE_GROUPS =
             List.of("org.springframework.integration.aggregator.", "org.springframework.integration.store.");
     /** Is null if the application is not being tested. */
-    private static final @Nullable Method IS_TEST_TRANSACTION_ACTIVE = findTestTransaction();
+    private static final @Nullable Method IS_TEST_TRANSACTION_ACTIVE =
+            OptionalMethods.find("org.springframework.test.context.transaction.TestTransaction", "isActive");
     /** Whether the thread has begun a transaction since it last ended one. The stack does not show a call of the manager itself. */
     private static final ThreadLocal<Boolean> HAS_BEGUN = ThreadLocal.withInitial(() -> false);
 
@@ -101,13 +101,5 @@ final class LockCallers {
         } catch (NoTransactionException _) {
             return false; // the method has no attributes, so nothing is known about it
         }
-    }
-
-    private static @Nullable Method findTestTransaction() {
-        String name = "org.springframework.test.context.transaction.TestTransaction";
-        ClassLoader loader = LockCallers.class.getClassLoader();
-        return ClassUtils.isPresent(name, loader)
-                ? ReflectionUtils.findMethod(ClassUtils.resolveClassName(name, loader), "isActive")
-                : null;
     }
 }
