@@ -2,6 +2,7 @@ package io.pinfold.stack;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -18,7 +19,9 @@ import io.pinfold.testing.junit.PinfoldTest;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Tag;
@@ -30,12 +33,16 @@ import org.springframework.batch.core.BatchStatus;
 import org.springframework.batch.core.configuration.support.MapJobRegistry;
 import org.springframework.batch.core.job.JobExecution;
 import org.springframework.batch.core.job.builder.JobBuilder;
+import org.springframework.batch.core.job.parameters.JobParameters;
 import org.springframework.batch.core.job.parameters.JobParametersBuilder;
 import org.springframework.batch.core.launch.support.TaskExecutorJobOperator;
+import org.springframework.batch.core.listener.StepExecutionListener;
+import org.springframework.batch.core.partition.support.SimplePartitioner;
 import org.springframework.batch.core.repository.JobRepository;
 import org.springframework.batch.core.repository.support.JdbcJobRepositoryFactoryBean;
 import org.springframework.batch.core.scope.context.StepSynchronizationManager;
 import org.springframework.batch.core.step.Step;
+import org.springframework.batch.core.step.StepExecution;
 import org.springframework.batch.core.step.builder.StepBuilder;
 import org.springframework.batch.core.step.tasklet.Tasklet;
 import org.springframework.batch.infrastructure.item.support.ListItemReader;
@@ -51,7 +58,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.interceptor.DefaultTransactionAttribute;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Spring Batch under a lock, and a lock in its tasklet. This pins the names of the transactions that {@code BatchSteps} spares. */
+/** Spring Batch under a lock, and a lock in its tasklet. This pins the names by which {@code BatchSteps} recognizes transactions. */
 @PinfoldTest
 @Timeout(180)
 @Tag("slow")
@@ -63,17 +70,20 @@ class BatchJobTest {
         }
     }
 
-    private final DataSource source =
-            new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+    private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+    private final DataSource source = new DriverManagerDataSource(url);
     private final JdbcTemplate database = new JdbcTemplate(source);
     private final JdbcTransactionManager manager = new JdbcTransactionManager(source);
     private final ApplicationContextRunner shop =
             Stack.with(Imports.class).withBean("batchManager", JdbcTransactionManager.class, () -> manager);
 
-    BatchJobTest() {
+    private JobRepository repository;
+
+    BatchJobTest() throws Exception {
         new ResourceDatabasePopulator(new ClassPathResource("org/springframework/batch/core/schema-h2.sql"))
                 .execute(source);
         database.execute("create table imported as select 0 as items");
+        repository = repository(manager);
     }
 
     @ParameterizedTest
@@ -82,8 +92,7 @@ class BatchJobTest {
         shop.run(context -> {
             Acquirable.Work<Lease, Exception> losing = lease -> run(TransactionDefinition.PROPAGATION_REQUIRED, () -> {
                 importItem();
-                var _ = operator.async().delete(lease.path());
-                lease.lost().join();
+                lose(lease, operator);
             });
             Body call = isAnnotated
                     ? () -> context.getBean(Imports.class)
@@ -130,32 +139,120 @@ class BatchJobTest {
         });
     }
 
+    @Test
+    void partitionedJobCanBeRestarted(PinfoldClient operator) {
+        assertRestartsAfterLoss(
+                operator,
+                2,
+                worker -> step -> step.partitioner("part", new SimplePartitioner())
+                        .step(worker)
+                        .gridSize(2)
+                        .build());
+    }
+
+    @Test
+    void jobInsideAStepCanBeRestarted(PinfoldClient operator) {
+        assertRestartsAfterLoss(
+                operator,
+                1,
+                worker -> step -> step.job(new JobBuilder("inner", repository)
+                                .start(worker)
+                                .build())
+                        .operator(jobs())
+                        .build());
+    }
+
+    @Test
+    void jobThatATaskletLaunchesCanBeRestarted(PinfoldClient operator) {
+        assertRestartsAfterLoss(
+                operator,
+                1,
+                worker -> step -> tasklet(step, TransactionDefinition.PROPAGATION_NOT_SUPPORTED, () -> {
+                    JobExecution inner = jobs().start(
+                                    new JobBuilder("inner", repository)
+                                            .start(worker)
+                                            .build(),
+                                    new JobParameters());
+                    if (inner.getStatus() != BatchStatus.COMPLETED) {
+                        throw new IllegalStateException("The inner job is " + inner.getStatus());
+                    }
+                }));
+    }
+
+    /** The interrupt changes the step's status in the middle of a chunk, whose progress would commit before its rows. */
+    @Test
+    void interruptedJobWithADatabaseOfItsOwnCanBeRestarted(PinfoldClient operator) throws Exception {
+        JdbcTransactionManager own = new JdbcTransactionManager(new DriverManagerDataSource(url));
+        repository = repository(own);
+        shop.withBean("ownManager", JdbcTransactionManager.class, () -> own).run(context -> {
+            underJavaLock(
+                    context,
+                    operator,
+                    loss -> run(TransactionDefinition.PROPAGATION_REQUIRED, () -> {
+                        importItem();
+                        loss.run();
+                        Thread.currentThread().interrupt();
+                    }));
+            var _ = Thread.interrupted();
+
+            assertThat(items()).isZero();
+            assertThat(run(TransactionDefinition.PROPAGATION_REQUIRED, this::importItem)
+                            .getStatus())
+                    .isEqualTo(BatchStatus.COMPLETED);
+            assertThat(items()).isOne();
+        });
+    }
+
     /** Nothing interrupts the holder of a Java lock, and this kind of step repeats a chunk whose commit has failed. */
     @Test
-    @SuppressWarnings("removal") // the only chunk-oriented step of Spring Batch 5
     void faultTolerantStepStopsInsteadOfRetryingForever(PinfoldClient operator) {
-        shop.run(context -> {
-            AtomicInteger writes = new AtomicInteger();
+        shop.run(context -> underJavaLock(context, operator, loss -> assertStops(step -> step, loss)));
+    }
 
-            underJavaLock(context, operator, loss -> {
-                JobExecution job = run(step -> step.<String, String>chunk(1, manager)
-                        .reader(new ListItemReader<>(List.of("item")))
-                        .writer(_ -> {
-                            if (writes.incrementAndGet() > 10) {
-                                throw new AssertionError("The step does not stop");
-                            }
-                            loss.run();
-                            importItem();
-                        })
-                        .faultTolerant()
-                        .skip(Exception.class)
-                        .skipLimit(100)
-                        .build());
-                assertThat(job.getStatus()).isEqualTo(BatchStatus.STOPPED);
+    @Test
+    void faultTolerantStepThatLocksInItsListenerStops(PinfoldClient operator) {
+        shop.run(context -> {
+            ThreadOwnedLock lock = javaLock(context);
+            StepExecutionListener locking = new StepExecutionListener() {
+                @Override
+                public void beforeStep(StepExecution step) {
+                    lock.lock();
+                }
+            };
+
+            try {
+                assertStops(step -> step.listener(locking), () -> lose(lock.lease(), operator));
+            } finally {
+                assertThatThrownBy(lock::unlock).isInstanceOf(LeaseLostException.class);
+            }
+        });
+    }
+
+    @Test
+    void faultTolerantStepThatLocksInItsWriterDropsNoChunk(PinfoldClient operator) {
+        shop.run(context -> assertStops(step -> step, () -> {
+            AtomicReference<Lease> lease = new AtomicReference<>();
+            context.getBean(Imports.class)
+                    .locked(() -> lease.set(CurrentLock.lease().orElseThrow()));
+            lose(requireNonNull(lease.get()), operator);
+        }));
+    }
+
+    @Test
+    void taskletThatTakesItsLostLockAgainCompletes(PinfoldClient operator) {
+        shop.run(context -> {
+            Runnable commit = () -> new TransactionTemplate(manager).executeWithoutResult(_ -> importItem());
+
+            JobExecution job = run(TransactionDefinition.PROPAGATION_NOT_SUPPORTED, () -> {
+                underJavaLock(context, operator, loss -> {
+                    loss.run();
+                    assertThatThrownBy(commit::run).isInstanceOf(LeaseLostException.class);
+                });
+                context.getBean(Imports.class).locked(commit::run);
             });
 
-            assertThat(writes).hasValue(1);
-            assertThat(items()).isZero();
+            assertThat(job.getStatus()).isEqualTo(BatchStatus.COMPLETED);
+            assertThat(items()).isOne();
         });
     }
 
@@ -175,47 +272,104 @@ class BatchJobTest {
         });
     }
 
+    /** Loses the lock in a step that another step runs, and then restarts the job. */
+    private void assertRestartsAfterLoss(
+            PinfoldClient operator, int workers, Function<Step, Function<StepBuilder, Step>> parent) {
+        Function<Body, Function<StepBuilder, Step>> steps = work -> parent.apply(
+                tasklet(new StepBuilder("worker", repository), TransactionDefinition.PROPAGATION_REQUIRED, work));
+        shop.run(context -> {
+            underJavaLock(context, operator, loss -> run(steps.apply(loss)));
+
+            assertThat(run(steps.apply(this::importItem)).getStatus()).isEqualTo(BatchStatus.COMPLETED);
+            assertThat(items()).isEqualTo(workers);
+        });
+    }
+
+    /** Runs a step that skips every failure, and whose writer loses the lock. */
+    @SuppressWarnings("removal") // the only chunk-oriented step of Spring Batch 5
+    private void assertStops(UnaryOperator<StepBuilder> setup, Body loss) throws Exception {
+        AtomicInteger writes = new AtomicInteger();
+
+        JobExecution job = run(step -> setup.apply(step)
+                .<String, String>chunk(1, manager)
+                .reader(new ListItemReader<>(List.of("first", "second")))
+                .writer(_ -> {
+                    if (writes.incrementAndGet() > 1) {
+                        requireNonNull(StepSynchronizationManager.getContext())
+                                .getStepExecution()
+                                .setTerminateOnly(); // so that the test fails instead of hanging
+                    }
+                    loss.run();
+                    importItem();
+                })
+                .faultTolerant()
+                .skip(Exception.class)
+                .skipLimit(100)
+                .build());
+
+        assertThat(writes).hasValue(1);
+        assertThat(job.getStatus()).isEqualTo(BatchStatus.STOPPED);
+        assertThat(items()).isZero();
+    }
+
+    private static void lose(Lease lease, PinfoldClient operator) {
+        var _ = operator.async().delete(lease.path());
+        lease.lost().join();
+    }
+
+    private static ThreadOwnedLock javaLock(ApplicationContext context) {
+        return DistributedLock.at(context.getBean(PinfoldClient.class), "/imports")
+                .asJavaLock();
+    }
+
     /** Runs work under a lock that does not interrupt it. The work gets the action that loses this lock, and must use it. */
     private static void underJavaLock(ApplicationContext context, PinfoldClient operator, ThrowingConsumer<Body> work) {
-        ThreadOwnedLock lock = DistributedLock.at(context.getBean(PinfoldClient.class), "/imports")
-                .asJavaLock();
+        ThreadOwnedLock lock = javaLock(context);
         lock.lock();
         try {
-            work.accept(() -> {
-                var _ = operator.async().delete(lock.lease().path());
-                lock.lease().lost().join();
-            });
+            work.accept(() -> lose(lock.lease(), operator));
         } finally {
             assertThatThrownBy(lock::unlock).isInstanceOf(LeaseLostException.class);
         }
     }
 
     private JobExecution run(int propagation, Body work) throws Exception {
-        Tasklet tasklet = (_, _) -> {
-            work.run();
-            return RepeatStatus.FINISHED;
-        };
-        return run(step -> step.tasklet(tasklet, manager)
-                .transactionAttribute(new DefaultTransactionAttribute(propagation))
-                .build());
+        return run(step -> tasklet(step, propagation, work));
     }
 
     /** Starts or restarts the same instance of a job. */
     private JobExecution run(Function<StepBuilder, Step> step) throws Exception {
-        JdbcJobRepositoryFactoryBean factory = new JdbcJobRepositoryFactoryBean();
-        factory.setDataSource(source);
-        factory.setTransactionManager(manager);
-        factory.afterPropertiesSet();
-        JobRepository repository = factory.getObject();
+        return jobs().start(
+                        new JobBuilder("import", repository)
+                                .start(step.apply(new StepBuilder("items", repository)))
+                                .build(),
+                        new JobParametersBuilder().addString("day", "monday").toJobParameters());
+    }
+
+    private Step tasklet(StepBuilder step, int propagation, Body work) {
+        Tasklet tasklet = (_, _) -> {
+            work.run();
+            return RepeatStatus.FINISHED;
+        };
+        return step.tasklet(tasklet, manager)
+                .transactionAttribute(new DefaultTransactionAttribute(propagation))
+                .build();
+    }
+
+    private TaskExecutorJobOperator jobs() {
         TaskExecutorJobOperator jobs = new TaskExecutorJobOperator();
         jobs.setJobRepository(repository);
         jobs.setJobRegistry(new MapJobRegistry());
-        jobs.afterPropertiesSet();
-        return jobs.start(
-                new JobBuilder("import", repository)
-                        .start(step.apply(new StepBuilder("items", repository)))
-                        .build(),
-                new JobParametersBuilder().addString("day", "monday").toJobParameters());
+        assertThatCode(jobs::afterPropertiesSet).doesNotThrowAnyException();
+        return jobs;
+    }
+
+    private static JobRepository repository(JdbcTransactionManager transactions) throws Exception {
+        JdbcJobRepositoryFactoryBean factory = new JdbcJobRepositoryFactoryBean();
+        factory.setDataSource(requireNonNull(transactions.getDataSource()));
+        factory.setTransactionManager(transactions);
+        factory.afterPropertiesSet();
+        return factory.getObject();
     }
 
     private void importItem() {

@@ -3,49 +3,74 @@ package io.pinfold.spring;
 import static java.util.Objects.requireNonNull;
 
 import java.lang.reflect.Method;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ReflectionUtils;
 
 /**
  * Leaves a job of Spring Batch restartable after the loss of its lease. A step may skip the items whose commits are refused, so it must
- * record no further progress, and must end. This class uses reflection, because {@code StepExecution} is in different packages in Spring
- * Batch 5 and 6. Stateless.
+ * record no further progress, and must end. This class uses names and reflection, because {@code StepExecution} is in different packages
+ * in Spring Batch 5 and 6. Stateless.
  */
 final class BatchSteps {
-    /** The names of the transactions in which Spring Batch records the state of its jobs. */
-    private static final String JOB_REPOSITORY = "org.springframework.batch.core.repository.";
+    private static final String BATCH = "org.springframework.batch.core.";
 
-    /** Is null without Spring Batch. */
-    private static final @Nullable Method GET_CONTEXT = OptionalMethods.find(
-            "org.springframework.batch.core.scope.context.StepSynchronizationManager", "getContext");
+    /** Both are null without Spring Batch. */
+    private static final @Nullable Method STEP_CONTEXT =
+            OptionalMethods.find(BATCH + "scope.context.StepSynchronizationManager", "getContext");
+
+    private static final @Nullable Method JOB_CONTEXT =
+            OptionalMethods.find(BATCH + "scope.context.JobSynchronizationManager", "getContext");
 
     private BatchSteps() {}
 
-    /** {@return the {@code StepExecution} of the calling thread; null outside a step} */
-    static @Nullable Object current() {
-        Object context = GET_CONTEXT == null ? null : ReflectionUtils.invokeMethod(GET_CONTEXT, null);
-        return context == null ? null : call(context, "getStepExecution");
-    }
-
     /**
-     * {@return whether a transaction records the state of a job, other than the progress of a running step} It commits after a loss too,
-     * because nobody can restart a job whose end is not recorded. These rows have versions, which keep out a former holder.
+     * {@return whether a transaction records the state of a job, other than the progress of a chunk} It commits after a loss too, because
+     * nobody can restart a job whose end is not recorded. These rows have versions, which keep out a former holder.
      */
     static boolean recordsOutcome(TransactionExecution transaction) {
-        if (!transaction.getTransactionName().startsWith(JOB_REPOSITORY)) {
+        if (!transaction.getTransactionName().startsWith(BATCH + "repository.")) {
             return false;
         }
-        Object step = current();
-        return step == null || !String.valueOf(call(step, "getStatus")).equals("STARTED");
+        Object step = current(STEP_CONTEXT, "getStepExecution");
+        // The status does not tell whether the step has ended, because an interrupt changes it in the middle of a
+        // chunk.
+        return step == null || call(step, "getEndTime") != null || runsAnotherJob(step) || runsOtherSteps(step);
     }
 
-    /** Stops the calling thread's step before its next chunk, unless it is this one. A fault-tolerant step would retry forever. */
-    static void stopUnless(@Nullable Object spared) {
-        Object step = current();
-        if (step != null && !step.equals(spared)) {
+    /** Stops the calling thread's step if the open transaction is that of its chunk. A fault-tolerant step would drop or repeat it. */
+    static void commitRefused() {
+        Object step = current(STEP_CONTEXT, "getStepExecution");
+        if (step != null && isChunkTransaction()) {
             var _ = call(step, "setTerminateOnly");
         }
+    }
+
+    private static boolean runsAnotherJob(Object step) {
+        Object job = current(JOB_CONTEXT, "getJobExecution");
+        return job != null && !job.equals(call(step, "getJobExecution"));
+    }
+
+    private static boolean runsOtherSteps(Object step) {
+        Object context = requireNonNull(call(step, "getExecutionContext"));
+        Map<?, ?> entries = (Map<?, ?>) requireNonNull(call(context, "toMap"));
+        String type = String.valueOf(entries.get("batch.stepType"));
+        return type.endsWith(".PartitionStep") || type.endsWith(".FlowStep");
+    }
+
+    /** A step adds a synchronization to the transaction of each chunk. */
+    private static boolean isChunkTransaction() {
+        return TransactionSynchronizationManager.isSynchronizationActive()
+                && TransactionSynchronizationManager.getSynchronizations().stream()
+                        .anyMatch(each -> each.getClass().getName().startsWith(BATCH + "step."));
+    }
+
+    /** {@return the execution in a context of the calling thread; null if it has none} */
+    private static @Nullable Object current(@Nullable Method getContext, String getExecution) {
+        Object context = getContext == null ? null : ReflectionUtils.invokeMethod(getContext, null);
+        return context == null ? null : call(context, getExecution);
     }
 
     private static @Nullable Object call(Object target, String method) {

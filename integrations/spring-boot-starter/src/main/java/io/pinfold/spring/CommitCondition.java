@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The condition that some leases are not lost, which each transaction of one thread must meet to commit. A thread has one for each
@@ -20,8 +19,6 @@ final class CommitCondition {
     private final Queue<CommitCondition> ofThread = ALL.get();
     private final Supplier<List<String>> leases;
     private final Runnable check;
-    /** The step of Spring Batch inside which the leases were acquired. It may take them again, so a loss does not stop it. */
-    private final @Nullable Object batchStep = BatchSteps.current();
 
     private CommitCondition(Supplier<List<String>> leases, Runnable check) {
         this.leases = leases;
@@ -50,11 +47,12 @@ final class CommitCondition {
         ALL.get().forEach(CommitCondition::ensureMet);
     }
 
-    private void ensureMet() {
+    /** Throws a {@link LeaseLostException} if one of these leases is lost. */
+    void ensureMet() {
         try {
             check.run();
         } catch (LeaseLostException e) {
-            BatchSteps.stopUnless(batchStep);
+            BatchSteps.commitRefused();
             throw e;
         }
     }

@@ -77,7 +77,7 @@ final class LeaseScope implements AutoCloseable {
             }
         };
         if (Transactions.isOpen()) {
-            Transactions.follow(work::ensureNotLost, end);
+            Transactions.follow(condition::ensureMet, end);
         } else {
             end.accept(true);
         }
