@@ -32,7 +32,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.batch.core.BatchStatus;
 import org.springframework.batch.core.configuration.support.MapJobRegistry;
 import org.springframework.batch.core.job.JobExecution;
+import org.springframework.batch.core.job.JobInterruptedException;
+import org.springframework.batch.core.job.builder.FlowBuilder;
 import org.springframework.batch.core.job.builder.JobBuilder;
+import org.springframework.batch.core.job.flow.Flow;
 import org.springframework.batch.core.job.parameters.JobParameters;
 import org.springframework.batch.core.job.parameters.JobParametersBuilder;
 import org.springframework.batch.core.launch.support.TaskExecutorJobOperator;
@@ -55,7 +58,8 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
-import org.springframework.transaction.interceptor.DefaultTransactionAttribute;
+import org.springframework.transaction.interceptor.RollbackRuleAttribute;
+import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Spring Batch under a lock, and a lock in its tasklet. This pins the names by which {@code BatchSteps} recognizes transactions. */
@@ -148,6 +152,35 @@ class BatchJobTest {
                         .step(worker)
                         .gridSize(2)
                         .build());
+    }
+
+    /** The flow has recorded its step as starting, and the step has no context of its own yet. */
+    @Test
+    void flowInsideAStepCanBeRestartedAfterALossAtTheStartOfItsStep(PinfoldClient operator) {
+        Step worker = tasklet(
+                new StepBuilder("worker", repository), TransactionDefinition.PROPAGATION_REQUIRED, this::importItem);
+        Function<Step, Function<StepBuilder, Step>> flow = first -> step ->
+                step.flow(new FlowBuilder<Flow>("inner").start(first).build()).build();
+        shop.run(context -> {
+            underJavaLock(
+                    context,
+                    operator,
+                    loss -> run(flow.apply(new Step() {
+                        @Override
+                        public String getName() {
+                            return worker.getName();
+                        }
+
+                        @Override
+                        public void execute(StepExecution execution) throws JobInterruptedException {
+                            assertThatCode(loss::run).doesNotThrowAnyException();
+                            worker.execute(execution);
+                        }
+                    })));
+
+            assertThat(run(flow.apply(worker)).getStatus()).isEqualTo(BatchStatus.COMPLETED);
+            assertThat(items()).isOne();
+        });
     }
 
     @Test
@@ -351,8 +384,10 @@ class BatchJobTest {
             work.run();
             return RepeatStatus.FINISHED;
         };
+        // Spring Batch repeats a tasklet forever if its exception causes no rollback.
+        List<RollbackRuleAttribute> always = List.of(new RollbackRuleAttribute(Exception.class));
         return step.tasklet(tasklet, manager)
-                .transactionAttribute(new DefaultTransactionAttribute(propagation))
+                .transactionAttribute(new RuleBasedTransactionAttribute(propagation, always))
                 .build();
     }
 
