@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.pinfold.LeaseLostException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Lease;
-import io.pinfold.locks.Acquirable;
 import io.pinfold.locks.DistributedLock;
 import io.pinfold.locks.ThreadOwnedLock;
 import io.pinfold.spring.CurrentLock;
@@ -18,6 +17,8 @@ import io.pinfold.stack.Locking.Body;
 import io.pinfold.testing.junit.PinfoldTest;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -27,8 +28,6 @@ import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.batch.core.BatchStatus;
 import org.springframework.batch.core.configuration.support.MapJobRegistry;
 import org.springframework.batch.core.job.JobExecution;
@@ -46,6 +45,7 @@ import org.springframework.batch.core.repository.support.JdbcJobRepositoryFactor
 import org.springframework.batch.core.scope.context.StepSynchronizationManager;
 import org.springframework.batch.core.step.Step;
 import org.springframework.batch.core.step.StepExecution;
+import org.springframework.batch.core.step.builder.ChunkOrientedStepBuilder;
 import org.springframework.batch.core.step.builder.StepBuilder;
 import org.springframework.batch.core.step.tasklet.Tasklet;
 import org.springframework.batch.infrastructure.item.support.ListItemReader;
@@ -90,21 +90,16 @@ class BatchJobTest {
         repository = repository(manager);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void jobWhoseLockIsLostIsRecordedAsEndedAndCanBeRestarted(boolean isAnnotated, PinfoldClient operator) {
+    @Test
+    void jobWhoseLockIsLostIsRecordedAsEndedAndCanBeRestarted(PinfoldClient operator) {
         shop.run(context -> {
-            Acquirable.Work<Lease, Exception> losing = lease -> run(TransactionDefinition.PROPAGATION_REQUIRED, () -> {
+            Body losing = () -> run(TransactionDefinition.PROPAGATION_REQUIRED, () -> {
                 importItem();
-                lose(lease, operator);
+                lose(CurrentLock.lease().orElseThrow(), operator);
             });
-            Body call = isAnnotated
-                    ? () -> context.getBean(Imports.class)
-                            .locked(() -> losing.run(CurrentLock.lease().orElseThrow()))
-                    : () -> DistributedLock.at(context.getBean(PinfoldClient.class), "/imports")
-                            .withLock(losing);
 
-            assertThatThrownBy(call::run).isInstanceOf(LeaseLostException.class);
+            assertThatThrownBy(() -> context.getBean(Imports.class).locked(losing))
+                    .isInstanceOf(LeaseLostException.class);
 
             assertThat(items()).isZero();
             assertThat(run(TransactionDefinition.PROPAGATION_REQUIRED, this::importItem)
@@ -112,6 +107,41 @@ class BatchJobTest {
                     .isEqualTo(BatchStatus.COMPLETED);
             assertThat(items()).isOne();
         });
+    }
+
+    @Test
+    void lockWithoutAnnotationAroundAJobRefusesNoProgress(PinfoldClient operator) {
+        shop.run(context -> underJavaLock(context, operator, loss -> assertCompletes(step -> step, loss)));
+    }
+
+    @Test
+    void lockWithoutAnnotationInAListenerRefusesNoProgress(PinfoldClient operator) {
+        shop.run(context -> {
+            ThreadOwnedLock lock = javaLock(context);
+            StepExecutionListener locking = new StepExecutionListener() {
+                @Override
+                public void beforeStep(StepExecution step) {
+                    lock.lock();
+                }
+            };
+
+            try {
+                assertCompletes(step -> step.listener(locking), () -> lose(lock.lease(), operator));
+            } finally {
+                assertThatThrownBy(lock::unlock).isInstanceOf(LeaseLostException.class);
+            }
+        });
+    }
+
+    @Test
+    void lockThatOnlyReadsTheRepositoryStillRollsBack(PinfoldClient operator) {
+        shop.run(context -> underJavaLock(context, operator, loss -> {
+            assertThat(repository.getJobNames()).isEmpty();
+            loss.run();
+
+            assertThatThrownBy(() -> new TransactionTemplate(manager).executeWithoutResult(_ -> importItem()))
+                    .isInstanceOf(LeaseLostException.class);
+        }));
     }
 
     @Test
@@ -127,7 +157,7 @@ class BatchJobTest {
                 }
             };
 
-            underJavaLock(
+            underAnnotation(
                     context,
                     operator,
                     loss -> run(TransactionDefinition.PROPAGATION_NOT_SUPPORTED, () -> {
@@ -162,7 +192,7 @@ class BatchJobTest {
         Function<Step, Function<StepBuilder, Step>> flow = first -> step ->
                 step.flow(new FlowBuilder<Flow>("inner").start(first).build()).build();
         shop.run(context -> {
-            underJavaLock(
+            underAnnotation(
                     context,
                     operator,
                     loss -> run(flow.apply(new Step() {
@@ -218,7 +248,7 @@ class BatchJobTest {
         JdbcTransactionManager own = new JdbcTransactionManager(new DriverManagerDataSource(url));
         repository = repository(own);
         shop.withBean("ownManager", JdbcTransactionManager.class, () -> own).run(context -> {
-            underJavaLock(
+            underAnnotation(
                     context,
                     operator,
                     loss -> run(TransactionDefinition.PROPAGATION_REQUIRED, () -> {
@@ -236,34 +266,15 @@ class BatchJobTest {
         });
     }
 
-    /** Nothing interrupts the holder of a Java lock, and this kind of step repeats a chunk whose commit has failed. */
+    /** This kind of step repeats a chunk whose commit has failed. */
     @Test
     void faultTolerantStepStopsInsteadOfRetryingForever(PinfoldClient operator) {
-        shop.run(context -> underJavaLock(context, operator, loss -> assertStops(step -> step, loss)));
-    }
-
-    @Test
-    void faultTolerantStepThatLocksInItsListenerStops(PinfoldClient operator) {
-        shop.run(context -> {
-            ThreadOwnedLock lock = javaLock(context);
-            StepExecutionListener locking = new StepExecutionListener() {
-                @Override
-                public void beforeStep(StepExecution step) {
-                    lock.lock();
-                }
-            };
-
-            try {
-                assertStops(step -> step.listener(locking), () -> lose(lock.lease(), operator));
-            } finally {
-                assertThatThrownBy(lock::unlock).isInstanceOf(LeaseLostException.class);
-            }
-        });
+        shop.run(context -> underAnnotation(context, operator, loss -> assertStops(loss)));
     }
 
     @Test
     void faultTolerantStepThatLocksInItsWriterDropsNoChunk(PinfoldClient operator) {
-        shop.run(context -> assertStops(step -> step, () -> {
+        shop.run(context -> assertStops(() -> {
             AtomicReference<Lease> lease = new AtomicReference<>();
             context.getBean(Imports.class)
                     .locked(() -> lease.set(CurrentLock.lease().orElseThrow()));
@@ -311,20 +322,34 @@ class BatchJobTest {
         Function<Body, Function<StepBuilder, Step>> steps = work -> parent.apply(
                 tasklet(new StepBuilder("worker", repository), TransactionDefinition.PROPAGATION_REQUIRED, work));
         shop.run(context -> {
-            underJavaLock(context, operator, loss -> run(steps.apply(loss)));
+            underAnnotation(context, operator, loss -> run(steps.apply(loss)));
 
             assertThat(run(steps.apply(this::importItem)).getStatus()).isEqualTo(BatchStatus.COMPLETED);
             assertThat(items()).isEqualTo(workers);
         });
     }
 
+    /** Runs a step without a transaction manager. Its rows commit at once, so a restart would repeat a chunk whose progress is refused. */
+    private void assertCompletes(UnaryOperator<ChunkOrientedStepBuilder<String, String>> setup, Body loss)
+            throws Exception {
+        JobExecution job = run(step -> setup.apply(step.chunk(1))
+                .reader(new ListItemReader<>(List.of("first", "second")))
+                .writer(_ -> {
+                    importItem();
+                    loss.run();
+                })
+                .build());
+
+        assertThat(job.getStatus()).isEqualTo(BatchStatus.COMPLETED);
+        assertThat(items()).isEqualTo(2);
+    }
+
     /** Runs a step that skips every failure, and whose writer loses the lock. */
     @SuppressWarnings("removal") // the only chunk-oriented step of Spring Batch 5
-    private void assertStops(UnaryOperator<StepBuilder> setup, Body loss) throws Exception {
+    private void assertStops(Body loss) throws Exception {
         AtomicInteger writes = new AtomicInteger();
 
-        JobExecution job = run(step -> setup.apply(step)
-                .<String, String>chunk(1, manager)
+        JobExecution job = run(step -> step.<String, String>chunk(1, manager)
                 .reader(new ListItemReader<>(List.of("first", "second")))
                 .writer(_ -> {
                     if (writes.incrementAndGet() > 1) {
@@ -353,6 +378,25 @@ class BatchJobTest {
     private static ThreadOwnedLock javaLock(ApplicationContext context) {
         return DistributedLock.at(context.getBean(PinfoldClient.class), "/imports")
                 .asJavaLock();
+    }
+
+    /** Runs work in an annotated method. The work gets the action that loses the lock and ignores the interrupt, and must use it. */
+    private static void underAnnotation(
+            ApplicationContext context, PinfoldClient operator, ThrowingConsumer<Body> work) {
+        AtomicBoolean hasEnded = new AtomicBoolean();
+        Body method = () -> {
+            Lease lease = CurrentLock.lease().orElseThrow();
+            work.accept(() -> {
+                if (!lease.isOver()) {
+                    var _ = operator.async().delete(lease.path());
+                    assertThatThrownBy(new CountDownLatch(1)::await).isInstanceOf(InterruptedException.class);
+                }
+            });
+            hasEnded.set(true);
+        };
+
+        assertThatThrownBy(() -> context.getBean(Imports.class).locked(method)).isInstanceOf(LeaseLostException.class);
+        assertThat(hasEnded).isTrue();
     }
 
     /** Runs work under a lock that does not interrupt it. The work gets the action that loses this lock, and must use it. */

@@ -27,16 +27,25 @@ final class BatchSteps {
     private BatchSteps() {}
 
     /**
+     * {@return whether a transaction belongs to the repository of a job that the calling thread runs} A lock without an annotation does not
+     * guard such a job: if a step commits its rows and its progress separately, refusing one of them repeats or skips a chunk.
+     */
+    static boolean recordsRunningJob(TransactionExecution transaction) {
+        return isOfRepository(transaction)
+                && (current(JOB_CONTEXT, "getJobExecution") != null
+                        || current(STEP_CONTEXT, "getStepExecution") != null);
+    }
+
+    /**
      * {@return whether a transaction records the state of a job, other than the progress of a chunk} It commits after a loss too, because
      * nobody can restart a job whose end is not recorded. These rows have versions, which keep out a former holder.
      */
     static boolean recordsOutcome(TransactionExecution transaction) {
-        if (!transaction.getTransactionName().startsWith(BATCH + "repository.")) {
+        if (!isOfRepository(transaction)) {
             return false;
         }
         Object step = current(STEP_CONTEXT, "getStepExecution");
-        // The status does not tell whether the step has ended, because an interrupt changes it in the middle of a
-        // chunk.
+        // The status does not tell whether the step has ended, because an interrupt changes it during a chunk.
         return step == null || call(step, "getEndTime") != null || runsAnotherJob(step) || runsOtherSteps(step);
     }
 
@@ -46,6 +55,10 @@ final class BatchSteps {
         if (step != null && isChunkTransaction()) {
             var _ = call(step, "setTerminateOnly");
         }
+    }
+
+    private static boolean isOfRepository(TransactionExecution transaction) {
+        return transaction.getTransactionName().startsWith(BATCH + "repository.");
     }
 
     private static boolean runsAnotherJob(Object step) {
