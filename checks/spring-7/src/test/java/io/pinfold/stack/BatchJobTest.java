@@ -28,6 +28,8 @@ import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.batch.core.BatchStatus;
 import org.springframework.batch.core.configuration.support.MapJobRegistry;
 import org.springframework.batch.core.job.JobExecution;
@@ -42,6 +44,7 @@ import org.springframework.batch.core.listener.StepExecutionListener;
 import org.springframework.batch.core.partition.support.SimplePartitioner;
 import org.springframework.batch.core.repository.JobRepository;
 import org.springframework.batch.core.repository.support.JdbcJobRepositoryFactoryBean;
+import org.springframework.batch.core.repository.support.ResourcelessJobRepository;
 import org.springframework.batch.core.scope.context.StepSynchronizationManager;
 import org.springframework.batch.core.step.Step;
 import org.springframework.batch.core.step.StepExecution;
@@ -109,13 +112,17 @@ class BatchJobTest {
         });
     }
 
-    @Test
-    void lockWithoutAnnotationAroundAJobRefusesNoProgress(PinfoldClient operator) {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lockWithoutAnnotationAroundAJobRefusesNoCommit(boolean isInMemory, PinfoldClient operator) {
+        if (isInMemory) {
+            repository = new ResourcelessJobRepository(); // the default of Spring Boot 4
+        }
         shop.run(context -> underJavaLock(context, operator, loss -> assertCompletes(step -> step, loss)));
     }
 
     @Test
-    void lockWithoutAnnotationInAListenerRefusesNoProgress(PinfoldClient operator) {
+    void lockWithoutAnnotationInAListenerRefusesNoCommit(PinfoldClient operator) {
         shop.run(context -> {
             ThreadOwnedLock lock = javaLock(context);
             StepExecutionListener locking = new StepExecutionListener() {
@@ -134,26 +141,23 @@ class BatchJobTest {
     }
 
     @Test
-    void lockThatOnlyReadsTheRepositoryStillRollsBack(PinfoldClient operator) {
+    void lockWithoutAnnotationRollsBackAgainAfterItsJob(PinfoldClient operator) {
         shop.run(context -> underJavaLock(context, operator, loss -> {
-            assertThat(repository.getJobNames()).isEmpty();
-            loss.run();
+            assertCompletes(step -> step, loss);
 
-            assertThatThrownBy(() -> new TransactionTemplate(manager).executeWithoutResult(_ -> importItem()))
-                    .isInstanceOf(LeaseLostException.class);
+            assertThatThrownBy(this::commitItem).isInstanceOf(LeaseLostException.class);
         }));
     }
 
     @Test
     void stepThatSwallowsRefusedCommitsIsNotCompleted(PinfoldClient operator) {
         shop.run(context -> {
-            TransactionTemplate transactions = new TransactionTemplate(manager);
             Body tasklet = () -> {
                 var step = requireNonNull(StepSynchronizationManager.getContext());
                 var progress = step.getStepExecution().getExecutionContext();
                 if (!progress.containsKey("read")) {
                     progress.putInt("read", 1); // a restart skips what has been read
-                    var _ = catchThrowable(() -> transactions.executeWithoutResult(_ -> importItem()));
+                    var _ = catchThrowable(this::commitItem);
                 }
             };
 
@@ -285,14 +289,13 @@ class BatchJobTest {
     @Test
     void taskletThatTakesItsLostLockAgainCompletes(PinfoldClient operator) {
         shop.run(context -> {
-            Runnable commit = () -> new TransactionTemplate(manager).executeWithoutResult(_ -> importItem());
-
             JobExecution job = run(TransactionDefinition.PROPAGATION_NOT_SUPPORTED, () -> {
                 underJavaLock(context, operator, loss -> {
+                    assertThat(repository.getJobNames()).containsExactly("import");
                     loss.run();
-                    assertThatThrownBy(commit::run).isInstanceOf(LeaseLostException.class);
+                    assertThatThrownBy(this::commitItem).isInstanceOf(LeaseLostException.class);
                 });
-                context.getBean(Imports.class).locked(commit::run);
+                context.getBean(Imports.class).locked(this::commitItem);
             });
 
             assertThat(job.getStatus()).isEqualTo(BatchStatus.COMPLETED);
@@ -329,14 +332,14 @@ class BatchJobTest {
         });
     }
 
-    /** Runs a step without a transaction manager. Its rows commit at once, so a restart would repeat a chunk whose progress is refused. */
+    /** Runs a step without a transaction manager. Its rows commit apart from its progress, so a refusal would repeat or skip a chunk. */
     private void assertCompletes(UnaryOperator<ChunkOrientedStepBuilder<String, String>> setup, Body loss)
             throws Exception {
         JobExecution job = run(step -> setup.apply(step.chunk(1))
                 .reader(new ListItemReader<>(List.of("first", "second")))
                 .writer(_ -> {
-                    importItem();
                     loss.run();
+                    commitItem();
                 })
                 .build());
 
@@ -453,6 +456,10 @@ class BatchJobTest {
 
     private void importItem() {
         database.update("update imported set items = items + 1");
+    }
+
+    private void commitItem() {
+        new TransactionTemplate(manager).executeWithoutResult(_ -> importItem());
     }
 
     private int items() {

@@ -27,13 +27,19 @@ final class BatchSteps {
     private BatchSteps() {}
 
     /**
-     * {@return whether a transaction belongs to the repository of a job that the calling thread runs} A lock without an annotation does not
-     * guard such a job: if a step commits its rows and its progress separately, refusing one of them repeats or skips a chunk.
+     * {@return the check of a lock that the thread is taking without an annotation, which passes in the jobs and steps under that lock} A
+     * step may commit its rows and its progress separately, so a refusal could repeat or skip a chunk. A tasklet's own lock is checked.
      */
-    static boolean recordsRunningJob(TransactionExecution transaction) {
-        return isOfRepository(transaction)
-                && (current(JOB_CONTEXT, "getJobExecution") != null
-                        || current(STEP_CONTEXT, "getStepExecution") != null);
+    static Runnable sparingJobs(Runnable check) {
+        Object caller = step();
+        // A tasklet has synchronization even without a transaction, and a step's listener has none.
+        Object owner = caller != null && TransactionSynchronizationManager.isSynchronizationActive() ? caller : null;
+        return () -> {
+            Object step = step();
+            if (step == null ? job() == null : step.equals(owner)) {
+                check.run();
+            }
+        };
     }
 
     /**
@@ -41,28 +47,24 @@ final class BatchSteps {
      * nobody can restart a job whose end is not recorded. These rows have versions, which keep out a former holder.
      */
     static boolean recordsOutcome(TransactionExecution transaction) {
-        if (!isOfRepository(transaction)) {
+        if (!transaction.getTransactionName().startsWith(BATCH + "repository.")) {
             return false;
         }
-        Object step = current(STEP_CONTEXT, "getStepExecution");
+        Object step = step();
         // The status does not tell whether the step has ended, because an interrupt changes it during a chunk.
         return step == null || call(step, "getEndTime") != null || runsAnotherJob(step) || runsOtherSteps(step);
     }
 
     /** Stops the calling thread's step if the open transaction is that of its chunk. A fault-tolerant step would drop or repeat it. */
     static void commitRefused() {
-        Object step = current(STEP_CONTEXT, "getStepExecution");
+        Object step = step();
         if (step != null && isChunkTransaction()) {
             var _ = call(step, "setTerminateOnly");
         }
     }
 
-    private static boolean isOfRepository(TransactionExecution transaction) {
-        return transaction.getTransactionName().startsWith(BATCH + "repository.");
-    }
-
     private static boolean runsAnotherJob(Object step) {
-        Object job = current(JOB_CONTEXT, "getJobExecution");
+        Object job = job();
         return job != null && !job.equals(call(step, "getJobExecution"));
     }
 
@@ -78,6 +80,14 @@ final class BatchSteps {
         return TransactionSynchronizationManager.isSynchronizationActive()
                 && TransactionSynchronizationManager.getSynchronizations().stream()
                         .anyMatch(each -> each.getClass().getName().startsWith(BATCH + "step."));
+    }
+
+    private static @Nullable Object step() {
+        return current(STEP_CONTEXT, "getStepExecution");
+    }
+
+    private static @Nullable Object job() {
+        return current(JOB_CONTEXT, "getJobExecution");
     }
 
     /** {@return the execution in a context of the calling thread; null if it has none} */

@@ -88,7 +88,7 @@ final class ClientHooks implements WorkHooks, BeanPostProcessor, SmartInitializi
 
     @Override
     public Runnable underLock(Supplier<List<String>> leases, Runnable check) {
-        return CommitCondition.add(leases, check, false)::remove;
+        return CommitCondition.add(leases, BatchSteps.sparingJobs(check))::remove;
     }
 
     /** Reports a lease that no refusal could stop, because it was acquired before the transaction or without blocking. */

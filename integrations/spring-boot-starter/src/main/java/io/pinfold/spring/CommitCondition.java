@@ -19,12 +19,10 @@ final class CommitCondition {
     private final Queue<CommitCondition> ofThread = ALL.get();
     private final Supplier<List<String>> leases;
     private final Runnable check;
-    private final boolean isAnnotated;
 
-    private CommitCondition(Supplier<List<String>> leases, Runnable check, boolean isAnnotated) {
+    private CommitCondition(Supplier<List<String>> leases, Runnable check) {
         this.leases = leases;
         this.check = check;
-        this.isAnnotated = isAnnotated;
     }
 
     /**
@@ -32,10 +30,9 @@ final class CommitCondition {
      *
      * @param leases returns the znodes of the leases
      * @param check throws a {@link LeaseLostException} if one of them is lost
-     * @param isAnnotated whether the leases are those of an annotated method
      */
-    static CommitCondition add(Supplier<List<String>> leases, Runnable check, boolean isAnnotated) {
-        CommitCondition condition = new CommitCondition(leases, check, isAnnotated);
+    static CommitCondition add(Supplier<List<String>> leases, Runnable check) {
+        CommitCondition condition = new CommitCondition(leases, check);
         condition.ofThread.add(condition);
         return condition;
     }
@@ -63,11 +60,6 @@ final class CommitCondition {
     /** Lets the calling thread commit although this lease is lost. */
     static void removeFor(String lease) {
         ALL.get().removeIf(condition -> condition.leases.get().equals(List.of(lease)));
-    }
-
-    /** Lets the calling thread commit although a lock that it now holds without an annotation is lost. */
-    static void removeUnannotated() {
-        ALL.get().removeIf(condition -> !condition.isAnnotated);
     }
 
     /** {@return whether the calling thread works under another lease of the same lock, as a nested reader does} */

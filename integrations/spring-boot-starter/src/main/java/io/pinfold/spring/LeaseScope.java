@@ -29,7 +29,7 @@ final class LeaseScope implements AutoCloseable {
         this.leases = leases;
         this.work = work;
         this.call = work.enter(false);
-        this.condition = CommitCondition.add(work::paths, work::ensureNotLost, true);
+        this.condition = CommitCondition.add(work::paths, work::ensureNotLost);
     }
 
     /** {@return a new scope of the calling thread, which {@link #find} returns for the key of each lease} */
