@@ -172,10 +172,12 @@ final class Scenario {
         }
     }
 
+    /** Pings come first, because on a slow disk our reply to a ping overtakes a write; see {@code SlowWritesTest}. */
     private List<Call> calls(int count) {
         List<Call> calls = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            calls.add(call());
+            Call call = call();
+            calls.add(call.op() == Call.PING ? 0 : i, call);
         }
         return calls;
     }
