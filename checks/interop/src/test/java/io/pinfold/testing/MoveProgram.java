@@ -33,8 +33,13 @@ final class MoveProgram {
         @Override
         public PinfoldClient connect(String name, @Nullable String others, boolean isReadOnly) {
             PinfoldClient client = PinfoldClient.connect(others == null ? servers() : others);
-            client.addAuth("digest", LOGIN.getBytes(StandardCharsets.UTF_8));
-            return client;
+            try {
+                client.addAuth("digest", LOGIN.getBytes(StandardCharsets.UTF_8));
+                return client;
+            } catch (RuntimeException e) {
+                client.close(); // otherwise it connects to a restarted server, and blocks every later takeover
+                throw e;
+            }
         }
     }
 
