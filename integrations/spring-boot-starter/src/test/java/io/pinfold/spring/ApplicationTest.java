@@ -379,8 +379,9 @@ class ApplicationTest {
             Lock same = first.getBean(LockRegistry.class).obtain(key);
             assertThat(second.getBean(LockRegistry.class).obtain(key).tryLock()).isFalse();
             same.unlock();
-            assertThat(second.getBean(LockRegistry.class).obtain(key).tryLock(30, TimeUnit.SECONDS))
-                    .isTrue();
+            Lock next = second.getBean(LockRegistry.class).obtain(key);
+            assertThat(next.tryLock(30, TimeUnit.SECONDS)).isTrue();
+            next.unlock(); // otherwise the lost lock rolls back the transactions of this thread's later tests
         }));
     }
 
